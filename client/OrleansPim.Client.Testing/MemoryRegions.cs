@@ -29,6 +29,7 @@ internal sealed class MemoryRegions
         {
             IsUpgradeFinalized = true,
             RequiresReader6 = true,
+            RequiresReader7 = true,
         };
         _settings = new LedgerSettings(regions, ids, time, new RegisterOptions(), new LedgerOptions(), "in-memory", NullLogger.Instance);
         _instruments = new GrainInstruments(meters);

@@ -106,6 +106,12 @@ internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFa
     public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.DismissRollbackAsync(epoch, by, cancellationToken));
 
+    public Task<SubscriberHold> ReleaseAndPauseAsync(CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.ReleaseAndPauseAsync(cancellationToken));
+
+    public Task<bool> ResumeListingsAsync(DateTimeOffset since, DeviceId by, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.ResumeListingsAsync(since, by, cancellationToken));
+
     public Task<bool> RememberBrowserAsync(RequestId browser, DeviceId device, long stamp, string name, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.RememberBrowserAsync(browser, device, stamp, name, cancellationToken));
 

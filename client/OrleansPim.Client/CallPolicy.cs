@@ -154,7 +154,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
             {
                 failure = exception;
                 delay = refusals == 0 ? _options.RetryDelay : delay;
-                isLast = RetryAfterOf(exception) is not null
+                isLast = RetryAfterOf(exception) is not null || exception is UnavailableException { IsListingPaused: true }
                     || ++refusals >= _options.MaximumAttempts || time.GetElapsedTime(heard) + delay > _options.RefusalBudget;
             }
             catch (Exception exception) when (IsTransport(exception))

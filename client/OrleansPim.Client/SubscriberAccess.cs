@@ -118,6 +118,10 @@ public sealed class SubscriberAccess
     public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.DismissRollbackAsync(epoch, by, token), isChange: true, cancellationToken);
 
+    /// <inheritdoc cref="IListingPauseGrain.ResumeListingsAsync"/>
+    public Task<bool> ResumeListingsAsync(DateTimeOffset since, DeviceId by, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ResumeListingsAsync(since, by, token), isChange: true, cancellationToken);
+
     /// <inheritdoc cref="ISubscriberGrain.RememberBrowserAsync"/>
     public Task<bool> RememberBrowserAsync(RequestId browser, DeviceId device, long stamp, string name, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.RememberBrowserAsync(browser, device, stamp, name, token), isChange: true, cancellationToken);

@@ -118,6 +118,11 @@ public partial class SubscriberClient : ISubscriberClient
     public Task<SubscriberHold> ReleaseAsync(CancellationToken cancellationToken) => Calls().ExecuteOnceAsync(
         _grain, static (grain, token) => grain.ReleaseAsync(token), cancellationToken);
 
+    /// <inheritdoc cref="IListingPauseGrain.ReleaseAndPauseAsync"/>
+    /// <remarks>Not retried automatically, so that the caller sees the result of each attempt and can repeat the call.</remarks>
+    public Task<SubscriberHold> ReleaseAndPauseAsync(CancellationToken cancellationToken) => Calls().ExecuteOnceAsync(
+        _grain, static (grain, token) => grain.ReleaseAndPauseAsync(token), cancellationToken);
+
     /// <inheritdoc cref="ISubscriberGrain.PreviewLossAsync"/>
     public Task<SubscriberHold> PreviewLossAsync(CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         _grain, static (grain, token) => grain.PreviewLossAsync(token), isChange: false, cancellationToken);

@@ -40,11 +40,14 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// From <see cref="Homes.TermScenario.FirstSeed"/> on, they end terms.
     /// From <see cref="Homes.HeadKeeping.FirstSeed"/> on, silos keep heads under all faults.
     /// From <see cref="RotationScenario.FirstSeed"/> on, an operator rotates the key by command.
+    /// From <see cref="Survivors.SurvivorScenario.FirstSeed"/> on, a forced recovery continues from the vault.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
         if (seed >= BackupScenario.FirstSeed)
             return Run(seed, new BackupScenario(seed, isTraced));
+        if (seed >= Survivors.SurvivorScenario.FirstSeed)
+            return Run(seed, new Survivors.SurvivorScenario(seed, isTraced));
         if (seed >= RotationScenario.FirstSeed)
             return Run(seed, new RotationScenario(seed, isTraced, limits));
         if (seed >= RingLossScenario.FirstSeed)

@@ -27,9 +27,10 @@ internal sealed record ImpactReport(
     /// <summary>The number of subscribers with data that is missing from all regions.</summary>
     public int Incomplete => Subscribers.Count(one => one.State == AffectedSubscriber.Incomplete);
 
-    /// <summary>Whether no full restore is unfinished, all regions are whole, and the only findings are gaps in history or devices that are ahead.</summary>
+    /// <summary>Whether no full restore is unfinished, all regions are whole, and the only findings are old gaps, pauses or devices that are ahead.</summary>
     public bool IsClear => Regions?.Restoring is null
-        && Subscribers.All(one => one.State is AffectedSubscriber.PastIncomplete or AffectedSubscriber.DeviceAhead) && (Regions?.Regions ?? []).All(IsWhole);
+        && Subscribers.All(one => one.State is AffectedSubscriber.PastIncomplete or AffectedSubscriber.DeviceAhead or AffectedSubscriber.Paused)
+        && (Regions?.Regions ?? []).All(IsWhole);
 
     /// <summary>Whether a region responds, votes, and is known to be complete.</summary>
     public static bool IsWhole(RegionReport region) => region is { Available: true, HasVote: true, Complete: true };

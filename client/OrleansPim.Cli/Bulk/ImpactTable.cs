@@ -8,6 +8,7 @@ namespace OrleansPim.Cli.Bulk;
 /// <summary>Prints an impact report as text.</summary>
 internal static class ImpactTable
 {
+    private const int MaximumCommands = 10;
     private const string Lacks = "Every subscriber is missing this replica until the region is complete again.";
 
     public static void Print(Printer printer, ImpactReport report)
@@ -38,7 +39,24 @@ internal static class ImpactTable
                 ? string.Create(CultureInfo.InvariantCulture, $"at most {report.MayBeMissing:N0}, for the subscribers on hold whose loss is known")
                 : "unknown for all subscribers on hold";
             printer.Line($"Acknowledged changes missing: {missing}. Their devices get 503 and keep their local copies.");
+            PrintRemedies(printer, report);
         }
+
+        if (report.Subscribers.Any(one => one.State == AffectedSubscriber.Paused))
+            printer.Line(PauseText.AfterLoss);
+    }
+
+    // A recovery and a total loss have procedures of their own.
+    private static void PrintRemedies(Printer printer, ImpactReport report)
+    {
+        var held = report.Subscribers.Where(one => one is { State: AffectedSubscriber.Held, Reason: not ("recovering" or "totalLoss") }).ToList();
+        if (held.Count == 0)
+            return;
+        printer.Line("First run pim doctor, and for a subscriber whose state is lost, pim vault restore ID. If the changes are permanently lost, accept that:");
+        foreach (var one in held.Take(MaximumCommands))
+            printer.Line($"  pim subscriber accept-loss {one.Id}{(one.IsGone ? " --history none" : string.Empty)}");
+        if (held.Count > MaximumCommands)
+            printer.Line("For all of them, give that command a list with --from FILE.");
     }
 
     private static Table TableOf(ImpactReport report)

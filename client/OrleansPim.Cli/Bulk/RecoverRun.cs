@@ -20,24 +20,27 @@ internal sealed record RecoverRun(
     /// <summary>Whether no subscriber of this run is left to release.</summary>
     public bool IsDone { get; private init; }
 
+    /// <inheritdoc cref="RecoveryRequest.PauseListings"/>
+    public bool PausesListings { get; private init; }
+
     /// <summary>Checks or releases the subscribers.</summary>
     /// <param name="client">The node.</param>
-    /// <param name="ids">The subscriber ids; empty for all subscribers.</param>
-    /// <param name="releases">Whether to release the subscribers.</param>
+    /// <param name="request">What to do, with any number of ids; none stands for all subscribers.</param>
     /// <param name="time">The clock.</param>
     /// <param name="printer">Shows the progress; <see langword="null"/> for no output.</param>
     /// <param name="cancellationToken">Stops the run. Repeating the command resumes it.</param>
     public static async Task<RecoverRun> RunAsync(
-        AdministrationClient client, IReadOnlyList<string> ids, bool releases, TimeProvider time, Printer? printer, CancellationToken cancellationToken)
+        AdministrationClient client, RecoveryRequest request, TimeProvider time, Printer? printer, CancellationToken cancellationToken)
     {
+        var (ids, releases) = (request.Subscribers, request.Release);
         var start = time.GetTimestamp();
         var recovery = await client.GetRecoveryAsync(cancellationToken).ConfigureAwait(false);
-        var run = new RecoverRun(recovery, 0, 0, 0, 0, 0, [], 0);
+        var run = new RecoverRun(recovery, 0, 0, 0, 0, 0, [], 0) { PausesListings = request.PauseListings };
         if (recovery.State != RecoveryReport.Recovering && (ids.Count == 0 || recovery.State != RecoveryReport.None))
             return run with { IsDone = recovery.State == RecoveryReport.None };
         run = printer is null
-            ? await run.GoAsync(client, ids, releases, static (_, _, _) => { }, cancellationToken).ConfigureAwait(false)
-            : await printer.WatchAsync("subscribers", show => run.GoAsync(client, ids, releases, show, cancellationToken)).ConfigureAwait(false);
+            ? await run.GoAsync(client, request, static (_, _, _) => { }, cancellationToken).ConfigureAwait(false)
+            : await printer.WatchAsync("subscribers", show => run.GoAsync(client, request, show, cancellationToken)).ConfigureAwait(false);
 
         // An unchecked subscriber may still be waiting. A subscriber with a damaged history stays on hold, and does not prolong the recovery.
         var isComplete = ids.Count > 0 ? run.Served == run.Checked : run.Waiting == 0 && run.Affected.All(static one => one.State != AffectedSubscriber.Unknown);
@@ -47,14 +50,14 @@ internal sealed record RecoverRun(
     }
 
     private async Task<RecoverRun> GoAsync(
-        AdministrationClient client, IReadOnlyList<string> ids, bool releases, Action<long, long, string> show, CancellationToken cancellationToken)
+        AdministrationClient client, RecoveryRequest request, Action<long, long, string> show, CancellationToken cancellationToken)
     {
-        var run = this;
+        var (run, ids) = (this, request.Subscribers);
         if (ids.Count > 0)
         {
             await ListOrder.GiveAsync(client, ids, RecoveryRequest.MaximumLimit, async (node, some) =>
             {
-                run = run.With(await node.RecoverAsync(new RecoveryRequest { Subscribers = some, Release = releases }, cancellationToken).ConfigureAwait(false));
+                run = run.With(await node.RecoverAsync(request with { Subscribers = some }, cancellationToken).ConfigureAwait(false));
                 show(run.Checked, ids.Count, run.Describe());
             }).ConfigureAwait(false);
             return run;
@@ -64,7 +67,7 @@ internal sealed record RecoverRun(
             .ReadAsync((string? after) => client.ListSubscribersAsync(after, SubscriberList.MaximumLimit, cancellationToken), page => page.After)
             .Select(page => (long)page.Subscribers.Count).SumAsync(cancellationToken);
         await foreach (var page in Paging.ReadAsync(
-            (string? after) => client.RecoverAsync(new RecoveryRequest { After = after, Release = releases }, cancellationToken), page => page.After))
+            (string? after) => client.RecoverAsync(request with { After = after }, cancellationToken), page => page.After))
         {
             run = run.With(page);
             show(run.Checked, Math.Max(total, run.Checked), run.Describe());

@@ -48,6 +48,8 @@ internal static class RecoveryTable
         if (run.MayBeMissing > 0)
             printer.Line(string.Create(
                 CultureInfo.InvariantCulture, $"Acknowledged changes missing: at most {run.MayBeMissing:N0}, for the subscribers whose loss is known."));
+        if (run.Released > 0)
+            printer.Line(PauseText.OfRecovery(run.Released, run.PausesListings));
         Print(printer, run.Recovery);
     }
 

@@ -20,6 +20,7 @@ internal static class SubscriberCommands
         command.Subcommands.Add(Undelete(context));
         command.Subcommands.Add(MassDeletionsCommand.Create(context));
         command.Subcommands.Add(AcceptLoss(context));
+        command.Subcommands.Add(ResumeListingsCommand.Create(context));
         command.Subcommands.Add(ResyncCommand.Create(context));
         AccountCommands.AddTo(command, context);
         return command;
@@ -94,7 +95,8 @@ internal static class SubscriberCommands
     {
         var history = new Option<string>("--history")
         {
-            Description = "The history to continue from, if the regions hold several for one subscriber. Run the command without this option to list them.",
+            Description = "The history to continue from, if the regions hold several for one subscriber. Run the command without this option to list them. "
+                + "If nothing is left of the subscriber, 'none' creates the account again, on hold.",
             HelpName = "NAME",
         };
         var command = new Command(

@@ -16,20 +16,26 @@ internal static class VaultRepairCommand
         var (vault, key, program) = (VaultFolderOption.New(), VaultFolderOption.NewKey(), NodeProgramPath.NewOption());
         var data = VaultFolderOption.NewData("The node's data folder. A cluster needs Pim__Regions__... instead.");
         var shard = new Option<string>("--shard") { Description = "With --all: repair only one share of the subscribers.", HelpName = "INDEX/COUNT" };
+        var auditLog = new Option<bool>("--audit-log")
+        {
+            Description = "Repair only the audit log: copy back the entries that only the vault has. Later entries in the regions get new numbers.",
+        };
         var command = new Command(
             "repair",
             "Copy photos and history that are missing or damaged in all regions from any vault of this deployment, while the service runs. "
             + "It changes no item. Exits with 8 if data is still missing.")
         {
-            all, vault, key, data, shard, program,
+            all, auditLog, vault, key, data, shard, program,
         };
         var subscribers = new SubscriberIds(command, context.Environment, isRequired: false);
         command.SetAction((parsed, cancellationToken) =>
         {
             var (ids, environment) = (subscribers.Read(parsed), context.Environment);
-            var mistake = parsed.GetValue(all) == subscribers.IsGiven(parsed.CommandResult) ? "Specify subscriber ids, a list with --from FILE, or --all."
-                : !parsed.GetValue(all) && ids.Count is 0 or > MaximumIds ? $"The list must have 1 to {MaximumIds} subscribers. For more, use --all."
-                : ids.Count > 0 && parsed.GetValue(shard) is not null ? "--shard requires --all."
+            var isList = subscribers.IsGiven(parsed.CommandResult);
+            bool[] choices = [isList, parsed.GetValue(all), parsed.GetValue(auditLog)];
+            var mistake = choices.Count(isChosen => isChosen) != 1 ? "Specify subscriber ids, a list with --from FILE, --all, or --audit-log."
+                : isList && ids.Count is 0 or > MaximumIds ? $"The list must have 1 to {MaximumIds} subscribers. For more, use --all."
+                : !parsed.GetValue(all) && parsed.GetValue(shard) is not null ? "--shard requires --all."
                 : ids.FirstOrDefault(id => !SubscriberId.TryParse(id, out _)) is { } invalid ? $"'{invalid}' is not a valid subscriber id."
                 : null;
             return mistake is not null ? throw new CliException(ExitCode.Usage, mistake) : NodeTask.RunAsync(
@@ -37,6 +43,7 @@ internal static class VaultRepairCommand
                 [
                     ("Pim__Role", "restore"),
                     ("Pim__Restore__Repair", "true"),
+                    ("Pim__Restore__AuditLog", parsed.GetValue(auditLog) ? "true" : "false"),
                     ("Pim__Restore__Subscriber", string.Join(',', ids)),
                     ("Pim__Restore__Shard", parsed.GetValue(shard) ?? string.Empty),
                     VaultFolderOption.DataSettingOf(parsed.GetValue(data), environment),

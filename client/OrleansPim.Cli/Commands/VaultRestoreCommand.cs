@@ -21,6 +21,8 @@ internal sealed class VaultRestoreCommand
     {
         Description = "Restore the items that were created or changed in a fork that was not accepted (see pim vault forks). Deletes nothing.",
     };
+    private readonly Option<bool> _keepPhotos = RestoreOptions.NewKeepPhotos();
+    private readonly Option<bool> _pauseListings = RecoverCommand.NewPauseListings();
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only show what would be done." };
     private readonly Option<bool> _all = new("--all")
     {
@@ -76,7 +78,7 @@ internal sealed class VaultRestoreCommand
         Option[] options =
         [
             parts._to, parts._onlyMissing, parts._dryRun, parts._all, parts._vault, parts._key, parts._data, parts._direct, parts._recreate, parts._shard,
-            parts._fromFork, parts._keys, parts._program,
+            parts._fromFork, parts._keys, parts._keepPhotos, parts._pauseListings, parts._program,
         ];
         foreach (var option in options)
             parts._command.Options.Add(option);
@@ -88,12 +90,14 @@ internal sealed class VaultRestoreCommand
     private void Refuse(ParseResult parsed)
     {
         var isAll = parsed.GetValue(_all);
-        Option[] strangers = isAll ? [_to, _onlyMissing, _dryRun, _direct, _fromFork] : [_recreate, _shard];
+        Option[] strangers = isAll ? [_to, _onlyMissing, _dryRun, _direct, _fromFork, _keepPhotos] : [_recreate, _shard, _pauseListings];
         if (Array.Find(strangers, option => parsed.GetResult(option) is { Implicit: false }) is { } stranger)
             throw new CliException(
                 ExitCode.Usage, isAll
                     ? $"{stranger.Name} cannot be combined with --all: a full restore always uses the newest state in the vault."
                     : $"{stranger.Name} requires --all.");
+        if (parsed.GetValue(_keepPhotos) && parsed.GetValue(_fromFork))
+            throw new CliException(ExitCode.Usage, "--keep-photos cannot be combined with --from-fork, which removes nothing.");
     }
 
     private Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
@@ -106,7 +110,7 @@ internal sealed class VaultRestoreCommand
 
     private Task<int> RestoreKeysAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
-        Option[] strangers = [_all, _to, _onlyMissing, _dryRun, _direct, _fromFork, _recreate, _shard];
+        Option[] strangers = [_all, _to, _onlyMissing, _dryRun, _direct, _fromFork, _recreate, _shard, _keepPhotos, _pauseListings];
         var stranger = _subscribers.IsGiven(parsed.CommandResult)
             ? "A subscriber"
             : Array.Find(strangers, option => parsed.GetResult(option) is { Implicit: false })?.Name;
@@ -127,7 +131,15 @@ internal sealed class VaultRestoreCommand
 
     private IEnumerable<(string Name, string Value)> SettingsOfAll(ParseResult parsed) =>
         (parsed.GetValue(_recreate) ?? []).Select((name, index) => ($"Pim__Recreate__{index}", name))
-            .Concat(parsed.GetValue(_shard) is { } shard ? [("Pim__Restore__Shard", shard)] : []);
+            .Concat(parsed.GetValue(_shard) is { } shard ? [("Pim__Restore__Shard", shard)] : [])
+            .Concat(parsed.GetValue(_pauseListings) ? [("Pim__Restore__PauseListings", "true")] : []);
+
+    private VaultRestoreOrder OrderOf(ParseResult parsed) => new(_to.Read(parsed))
+    {
+        OnlyMissing = parsed.GetValue(_onlyMissing),
+        KeepPhotos = parsed.GetValue(_keepPhotos),
+        IsDryRun = parsed.GetValue(_dryRun),
+    };
 
     private IEnumerable<(string Name, string Value)> SettingsOf(string id, ParseResult parsed) =>
     [
@@ -135,6 +147,7 @@ internal sealed class VaultRestoreCommand
         ("Pim__Restore__To", _to.Read(parsed) ?? string.Empty),
         ("Pim__Restore__OnlyMissing", parsed.GetValue(_onlyMissing) ? "true" : "false"),
         ("Pim__Restore__FromFork", parsed.GetValue(_fromFork) ? "true" : "false"),
+        ("Pim__Restore__KeepPhotos", parsed.GetValue(_keepPhotos) ? "true" : "false"),
         ("Pim__Restore__DryRun", parsed.GetValue(_dryRun) ? "true" : "false"),
     ];
 
@@ -160,20 +173,27 @@ internal sealed class VaultRestoreCommand
         using (http)
         {
             var isDryRun = parsed.GetValue(_dryRun);
-            var report = await client.RestoreFromVaultAsync(id, _to.Read(parsed), parsed.GetValue(_onlyMissing), isDryRun, cancellationToken).ConfigureAwait(false);
+            var report = await client.RestoreFromVaultAsync(id, OrderOf(parsed), cancellationToken).ConfigureAwait(false);
             var printer = _context.NewPrinter();
             if (_context.IsJson(parsed))
                 printer.Json(report);
             else if (isDryRun)
-                printer.Line(string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"Restore point: entry {report.To}. Items that would be restored: {report.Restored:N0}; removed: {report.Removed:N0}."));
+                PrintDryRun(printer, report);
             else
                 SubscriberTables.PrintRestored(printer, report, howToRepeat: "wait five minutes");
             if (report.LeftOut is { } leftOut && !_context.IsJson(parsed))
                 printer.Line(leftOut);
             return (int)ExitCode.Ok;
         }
+    }
+
+    private static void PrintDryRun(Printer printer, RestoreReport report)
+    {
+        printer.Line(string.Create(
+            CultureInfo.InvariantCulture,
+            $"Restore point: entry {report.To}. Items that would be restored: {report.Restored:N0}; removed: {report.Removed:N0}."));
+        foreach (var sentence in PauseText.OfRestore(report, isDryRun: true))
+            printer.Line(sentence);
     }
 
     private async Task<int> RestoreListAsync(ParseResult parsed, CancellationToken cancellationToken)
@@ -189,7 +209,7 @@ internal sealed class VaultRestoreCommand
                 isDryRun,
                 (node, ids, stop) => fromFork
                     ? node.RestoreFromVaultForksAsync(ids, _to.Read(parsed), parsed.GetValue(_onlyMissing), isDryRun, stop)
-                    : node.RestoreFromVaultAsync(ids, _to.Read(parsed), parsed.GetValue(_onlyMissing), isDryRun, stop),
+                    : node.RestoreFromVaultAsync(ids, OrderOf(parsed), stop),
                 isJson || !printer.IsTerminal ? null : printer,
                 cancellationToken).ConfigureAwait(false);
             if (isJson)

@@ -81,6 +81,8 @@ internal static class SubscriberTables
                 CultureInfo.InvariantCulture,
                 $"Restored {report.Restored:N0} {(report.Restored == 1 ? "item" : "items")} and removed {report.Removed:N0} "
                 + $"({(report.Sequence == report.Before + 1 ? "entry " : $"entries {report.Before + 1} to ")}{report.Sequence})."));
+        foreach (var sentence in PauseText.OfRestore(report, isDryRun: false))
+            printer.Line(sentence);
         printer.Hint($"To undo it: pim subscriber restore {report.Id} --to {report.Before} --only-restores");
     }
 
@@ -92,6 +94,8 @@ internal static class SubscriberTables
             : "The number of lost changes is unknown.");
         if (loss.Detail.Length > 0)
             printer.Line(loss.Detail);
+        if (loss.PausesListings)
+            printer.Line(PauseText.AfterLoss);
     }
 
     /// <summary>Describes an accepted loss in one line.</summary>
@@ -100,11 +104,15 @@ internal static class SubscriberTables
         var changes = loss.MayBeMissing is { } missing
             ? string.Create(CultureInfo.InvariantCulture, $"at most {missing:N0} {(missing == 1 ? "change" : "changes")}")
             : "an unknown number of changes";
-        return $"{loss.Id}: from entry {loss.Sequence}; {(isDryRun ? "would lose" : "lost")} {changes}. {loss.Detail}".TrimEnd();
+        var pause = loss.PausesListings && !isDryRun ? "Its listings are paused. " : string.Empty;
+        return $"{loss.Id}: from entry {loss.Sequence}; {(isDryRun ? "would lose" : "lost")} {changes}. {pause}{loss.Detail}".TrimEnd();
     }
 
-    /// <summary>Describes a restore in one line.</summary>
-    public static string Describe(RestoreReport report, bool isDryRun) => string.Create(
+    /// <summary>Describes a restore as an entry of a list.</summary>
+    public static string Describe(RestoreReport report, bool isDryRun) =>
+        string.Join(Environment.NewLine, PauseText.OfRestore(report, isDryRun).Prepend(Summarize(report, isDryRun)));
+
+    private static string Summarize(RestoreReport report, bool isDryRun) => string.Create(
         CultureInfo.InvariantCulture,
         $"{report.Id}: to entry {report.To}, {report.Restored:N0} {(report.Restored == 1 ? "item" : "items")} restored, "
         + $"{report.Removed:N0} removed.{(report.Repeated ? " An identical restore has just done that, so nothing was changed now." : "")}"

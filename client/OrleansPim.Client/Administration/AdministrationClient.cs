@@ -223,6 +223,15 @@ public sealed class AdministrationClient
         SendAsync<IReadOnlyList<SubscriberOutcome<ResyncReport>>>(
             HttpMethod.Post, $"admin/resync?photos={tags == ResyncTags.RenewWithPhotos}&plainETags={tags == ResyncTags.Plain}", ids, cancellationToken);
 
+    /// <summary>Ends the listing pauses of several subscribers. Their devices then delete what the accounts lack.</summary>
+    /// <param name="ids">The subscriber ids: 1 to <see cref="SubscriberList.MaximumLimit"/>.</param>
+    /// <param name="isDryRun">Whether to report what would be done without changing anything.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not work that has already started.</param>
+    /// <returns>The outcome for each subscriber, in order. Safe to repeat: subscribers without a pause are skipped.</returns>
+    public Task<IReadOnlyList<SubscriberOutcome<ResumedListings>>> ResumeListingsAsync(
+        IReadOnlyList<string> ids, bool isDryRun, CancellationToken cancellationToken) => SendAsync<IReadOnlyList<SubscriberOutcome<ResumedListings>>>(
+        HttpMethod.Post, $"admin/resume-listings?dryRun={(isDryRun ? "true" : "false")}", ids, cancellationToken);
+
     /// <summary>Lifts the hold on a subscriber whose newest changes are permanently lost.</summary>
     public Task<AcceptedLoss> AcceptLossAsync(string id, CancellationToken cancellationToken) =>
         SendAsync<AcceptedLoss>(HttpMethod.Post, $"{Subscriber(id)}/accept-loss", cancellationToken);
@@ -375,10 +384,11 @@ public sealed class AdministrationClient
     /// <param name="isDryRun">Whether to report what would be done without changing anything.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task<RestoreReport> RestoreFromVaultAsync(string id, string? to, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken) =>
-        SendAsync<RestoreReport>(
-            HttpMethod.Post,
-            $"admin/vault/restores/{Uri.EscapeDataString(id)}?onlyMissing={(onlyMissing ? "true" : "false")}&dryRun={(isDryRun ? "true" : "false")}{(to is null ? "" : $"&to={Uri.EscapeDataString(to)}")}",
-            cancellationToken);
+        RestoreFromVaultAsync(id, new VaultRestoreOrder(to) { OnlyMissing = onlyMissing, IsDryRun = isDryRun }, cancellationToken);
+
+    /// <summary>Restores a subscriber from the backup vault by committing new entries.</summary>
+    public Task<RestoreReport> RestoreFromVaultAsync(string id, VaultRestoreOrder order, CancellationToken cancellationToken) =>
+        SendAsync<RestoreReport>(HttpMethod.Post, $"admin/vault/restores/{Uri.EscapeDataString(id)}?{order.ToQuery()}", cancellationToken);
 
     /// <summary>Restores several subscribers from the backup vault by committing new entries.</summary>
     /// <param name="ids">The subscriber ids: 1 to <see cref="SubscriberList.MaximumLimit"/>.</param>
@@ -388,11 +398,13 @@ public sealed class AdministrationClient
     /// <param name="cancellationToken">Cancels the wait, but not work that has already started.</param>
     /// <returns>The outcome for each subscriber, in order. Safe to repeat: subscribers that lack nothing are skipped.</returns>
     public Task<IReadOnlyList<SubscriberOutcome<RestoreReport>>> RestoreFromVaultAsync(
-        IReadOnlyList<string> ids, string? to, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken) => SendAsync<IReadOnlyList<SubscriberOutcome<RestoreReport>>>(
-        HttpMethod.Post,
-        $"admin/vault/restores?onlyMissing={(onlyMissing ? "true" : "false")}&dryRun={(isDryRun ? "true" : "false")}{(to is null ? "" : $"&to={Uri.EscapeDataString(to)}")}",
-        ids,
-        cancellationToken);
+        IReadOnlyList<string> ids, string? to, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken) =>
+        RestoreFromVaultAsync(ids, new VaultRestoreOrder(to) { OnlyMissing = onlyMissing, IsDryRun = isDryRun }, cancellationToken);
+
+    /// <summary>Restores up to <see cref="SubscriberList.MaximumLimit"/> subscribers from the backup vault by committing new entries.</summary>
+    public Task<IReadOnlyList<SubscriberOutcome<RestoreReport>>> RestoreFromVaultAsync(
+        IReadOnlyList<string> ids, VaultRestoreOrder order, CancellationToken cancellationToken) =>
+        SendAsync<IReadOnlyList<SubscriberOutcome<RestoreReport>>>(HttpMethod.Post, $"admin/vault/restores?{order.ToQuery()}", ids, cancellationToken);
 
     /// <summary>Reports where the regions and the vault diverge for a subscriber in <see cref="VaultReport.Forked"/>.</summary>
     public Task<VaultForkReport> GetVaultForkAsync(string id, CancellationToken cancellationToken) =>

@@ -91,7 +91,8 @@ internal sealed class HistoryEndpoints(LockGuard locks, ItemAnswer answers)
             [.. result.Counts.Select(ModelOf)],
             result.Kept,
             result.Span is { } span ? ModelOf(span) : null,
-            [.. (result.Paused ?? []).Select(paused => new PausedModel(CollectionAddress.KindText(paused.Kind), paused.Name))]));
+            [.. (result.Paused ?? []).Select(paused => new PausedModel(CollectionAddress.KindText(paused.Kind), paused.Name))],
+            ExpiredModel.Of(result.Expired)));
     }
 
     /// <summary>Opens the history that contains the spans: the subscriber's own, or a share's if the spans name that share as their device.</summary>

@@ -97,7 +97,9 @@ internal sealed record UndoModel
 /// <param name="Kept">The number of items that keep their current state, because they have changed again or exist under another name.</param>
 /// <param name="Span">The entries that the undo wrote, which can be undone in turn; null if nothing changed.</param>
 /// <param name="Paused">The collections whose shares are paused and whose secret URLs are revoked, because they receive items that were never shared.</param>
-internal sealed record UndoneModel(IReadOnlyList<ChangeCountModel> Counts, int Kept, SpanModel? Span, IReadOnlyList<PausedModel> Paused);
+/// <param name="Expired">The items that could not be restored; null if there are none, and in a preview.</param>
+internal sealed record UndoneModel(
+    IReadOnlyList<ChangeCountModel> Counts, int Kept, SpanModel? Span, IReadOnlyList<PausedModel> Paused, ExpiredModel? Expired);
 
 /// <summary>A collection whose shares an undo pauses.</summary>
 /// <param name="Kind">addressBook or calendar.</param>

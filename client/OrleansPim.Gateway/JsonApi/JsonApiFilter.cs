@@ -30,7 +30,11 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCre
                 throw HttpRefusal.OnlyPhotos();
             if (device.Address is not null)
                 CheckedRequest.Of(http)?.SetOwner(device.Subscriber);
-            var call = new JsonCall(http, credentials.Bind(http, device.ToCredential(), isForPerson).ObservedBy(CheckedRequest.Of(http)), device.Device);
+
+            // No device compares an export with its copy, so a listing pause does not refuse it.
+            var isExport = http.GetEndpoint()?.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName == "export";
+            var subscriber = credentials.Bind(http, device.ToCredential(), isForPerson || isExport);
+            var call = new JsonCall(http, subscriber.ObservedBy(CheckedRequest.Of(http)), device.Device);
             await FreshRead.EnsureAsync(http.Request, call.Subscriber, call.Cancellation);
             call.Attach();
             http.GetEndpoint()!.Metadata.GetRequiredMetadata<KnownParameters>().Check(http.Request.Query);

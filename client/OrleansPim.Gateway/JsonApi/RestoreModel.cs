@@ -23,6 +23,9 @@ internal sealed record RestoreModel
 
     /// <summary>Whether to undo only later restores, and keep the changes made by devices.</summary>
     public bool OnlyRestores { get; init; }
+
+    /// <summary>Whether newer photos stay. Otherwise their removal pauses the listings of photos, until the owner confirms in the web portal.</summary>
+    public bool KeepPhotos { get; init; }
 }
 
 /// <summary>What a restore did.</summary>
@@ -31,4 +34,14 @@ internal sealed record RestoreModel
 /// <param name="Restored">The number of missing or changed items that were restored.</param>
 /// <param name="Removed">The number of items that were deleted because they did not exist at the restore point.</param>
 /// <param name="Repeated">Whether this was a retry of a finished restore, and changed nothing. To restore again, send a new Idempotency-Key.</param>
-internal sealed record RestoredModel(long Before, long Sequence, int Restored, int Removed, bool Repeated);
+/// <param name="RemovedPhotos">The number of newer photos that were removed. Their listings are then paused.</param>
+/// <param name="Expired">The items that could not be restored; null if there are none.</param>
+internal sealed record RestoredModel(long Before, long Sequence, int Restored, int Removed, bool Repeated, int RemovedPhotos, ExpiredModel? Expired);
+
+/// <summary>The photos and long items that were left out, because their content is no longer stored.</summary>
+/// <param name="Count">Their number.</param>
+/// <param name="Names">The first ten, each with the name of its collection.</param>
+internal sealed record ExpiredModel(int Count, IReadOnlyList<string> Names)
+{
+    public static ExpiredModel? Of(ExpiredItems? items) => items is null ? null : new ExpiredModel(items.Count, items.Names);
+}

@@ -66,7 +66,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
     public void Report(HttpContext http, Exception exception)
     {
         PhotoAttempt.Fail(http, exception);
-        if (IsPausedShare(exception))
+        if (WaitsForOwner(exception))
             ServiceSample.Of(http)?.Exclude();
         else if (IsOurs(exception) && !http.RequestAborted.IsCancellationRequested)
             ServiceSample.Of(http)?.Fail();
@@ -80,7 +80,8 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
             limits.HistoryReads.Refusals.Add(Exceeded.Share);
 
         // Refusals of an overloaded silo are counted there; a log line for each would add to the load.
-        if (exception is not PimException or InvalidException || CallPolicy.RetryAfterOf(exception) is not null)
+        var isExpected = exception is InvalidException or UnavailableException { IsListingPaused: true };
+        if (exception is not PimException || isExpected || CallPolicy.RetryAfterOf(exception) is not null)
             return;
         if (!_logged.TryTake(exception.Message.GetHashCode(StringComparison.Ordinal), LogsPerMinute))
             return;
@@ -115,8 +116,9 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
 
     private static HttpRefusal? RefusalOf(Exception exception) => exception is InvalidException invalid ? Translate(invalid) : exception as HttpRefusal;
 
-    private static bool IsPausedShare(Exception? exception) =>
-        exception is not null && (exception is UnavailableException { IsSharePaused: true } || IsPausedShare(exception.InnerException));
+    private static bool WaitsForOwner(Exception? exception) =>
+        exception is not null && (exception is UnavailableException { IsSharePaused: true } or UnavailableException { IsListingPaused: true }
+            || WaitsForOwner(exception.InnerException));
 
     private static bool IsOurs(Exception exception) => exception is OutOfMemoryException or (PimException and not InvalidException)
         or InvalidException { Reason: InvalidReason.ContentMissing, IsContentGone: false } or HttpRefusal { Status: StatusCodes.Status503ServiceUnavailable };
@@ -147,8 +149,12 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
     }
 
     /// <summary>The text of a 503. For a subscriber on hold it does not call the data safe, because the device may have the last copy.</summary>
-    public static string DescribeUnavailable(Exception exception) => "The service is temporarily unavailable. "
-        + $"{(exception is UnavailableException { IsOnHold: true } ? "Keep the data on this device" : "Your data is safe")}. Please try again later.";
+    public static string DescribeUnavailable(Exception exception) => exception switch
+    {
+        UnavailableException { IsListingPaused: true } => exception.Message,
+        UnavailableException { IsOnHold: true } => "The service is temporarily unavailable. Keep the data on this device. Please try again later.",
+        _ => "The service is temporarily unavailable. Your data is safe. Please try again later.",
+    };
 
     private static TimeSpan? RemainingRestoreTimeOf(Exception? exception) =>
         exception is null ? null : (exception as UnavailableException)?.RemainingRestoreTime ?? RemainingRestoreTimeOf(exception.InnerException);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Pages;
@@ -24,6 +25,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         routes.Post(LetIn, Need.Password, LetInAsync);
         routes.PostRevocation("/devices/forget", ForgetBrowserAsync);
         routes.Post("/devices/checked", Need.Owner, DismissRollbackAsync);
+        routes.Post("/devices/resume", Need.Owner, ResumeListingsAsync);
     }
 
     /// <summary>Creates a link. A scope that an older version would ignore is refused with <see cref="RefusalReason.UpgradePending"/>.</summary>
@@ -54,6 +56,16 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         return await visit.Access().DismissRollbackAsync(epoch, visit.Device, visit.Cancellation)
             ? visit.Done(List, visit.Info.AwaitsData ? visit.Words["loss.confirmed"] : visit.Words["rollback.dismissed"], undo: null)
             : Refuse(visit, RefusalReason.NotAllowed);
+    }
+
+    private static async Task<IResult> ResumeListingsAsync(Visit visit)
+    {
+        var isTime = long.TryParse(visit.Field("since"), NumberStyles.None, CultureInfo.InvariantCulture, out var since);
+        if (!isTime || since > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
+            throw new BadHttpRequestException("The form does not specify a pause.");
+        return await visit.Access().ResumeListingsAsync(DateTimeOffset.FromUnixTimeMilliseconds(since), visit.Device, visit.Cancellation)
+            ? visit.Done(List, visit.Words["loss.confirmed"], undo: null)
+            : visit.Tell(List, new Notice(visit.Words["pause.title"], visit.Words["pause.again"], Undo: null) { Kind = "wrong" });
     }
 
     // There is no Undo: the browser can sign in again.

@@ -164,8 +164,11 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
         if (result.Counts.Any(count => count.Change is ChangeKind.Removed or ChangeKind.Moved) && !back.StartsWith("/history", StringComparison.Ordinal))
             back = AreaOf(back);
         var sentences = editedName is null ? ChangeWords.Sentences(words, "undid", result.Counts) : [words["history.fields", editedName]];
+        var expired = result.Expired is { } gone ? words.Count("history.expired", gone.Count, string.Join(", ", gone.Names)) : null;
         string?[] more =
-            [ChangeWords.Paused(visit, "history.paused", result), .. sentences.Skip(1).Select(one => $"{one}."), kept, words["history.phones-follow"]];
+        [
+            ChangeWords.Paused(visit, "history.paused", result), .. sentences.Skip(1).Select(one => $"{one}."), kept, expired, words["history.phones-follow"],
+        ];
         var notice = new Notice(sentences[0], string.Join(' ', more.OfType<string>()), Undo.Of(span.Author ?? visit.Author, span.First, span.Last));
         var hasEvents = result.Counts.Any(count => count.Kind == ItemKind.Event);
         return visit.Tell(back, hasEvents ? await UndoNotifications.OfferAsync(visit, notice, span, author) : notice);

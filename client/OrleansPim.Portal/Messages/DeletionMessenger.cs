@@ -107,8 +107,8 @@ internal sealed partial class DeletionMessenger(
 
     private async Task<Func<Words, OwnerMessage>?> ClaimRollbackAsync(
         Errand errand, SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken) =>
-        info.Rollback is { } rollback && await subscriber.Access.ClaimRollbackAsync(errand.Claim, cancellationToken)
-            ? words => new RollbackMessage(words, info, rollback, options.Value.PagesUrl)
+        (info.Rollback is not null || info.ListingPause is not null) && await subscriber.Access.ClaimRollbackAsync(errand.Claim, cancellationToken)
+            ? words => new RollbackMessage(words, info, options.Value.PagesUrl)
             : null;
 
     /// <summary>The deletions with the count and time of what is missing now, as the portal shows them.</summary>

@@ -29,6 +29,17 @@ public sealed class UnavailableException(string message, Exception? innerExcepti
     [Id(4)]
     public bool IsSharePaused { get; init; }
 
+    /// <summary>Gets a value indicating whether a <see cref="ListingPause"/> has refused the read. The client library does not retry in this case.</summary>
+    [Id(5)]
+    public bool IsListingPaused { get; init; }
+
+    /// <summary>Creates the exception for a paused listing.</summary>
+    internal static UnavailableException OfPausedListing() =>
+        new("Listings are paused, because this device may have the last copy of some items. Save its data, and confirm that in the web portal.")
+        {
+            IsListingPaused = true,
+        };
+
     /// <summary>Creates the exception for a paused share.</summary>
     internal static UnavailableException OfPausedShare() => new("The share is paused until its owner confirms it.") { IsSharePaused = true };
 }

@@ -40,4 +40,8 @@ public sealed record UndoResult([property: Id(0)] IReadOnlyList<ChangeCount> Cou
     /// <remarks>It is <see langword="null"/> if that was not requested, or if the silo's version does not know it.</remarks>
     [Id(7)]
     public int? KeptPhotos { get; init; }
+
+    /// <summary>Gets the items that could not be restored, or <see langword="null"/> if there are none. A preview does not look for them.</summary>
+    [Id(8)]
+    public ExpiredItems? Expired { get; init; }
 }

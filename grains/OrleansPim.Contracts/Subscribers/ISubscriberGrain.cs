@@ -17,7 +17,8 @@ namespace OrleansPim.Contracts.Subscribers;
 /// <see cref="InvalidReason.AccountDeleted"/>, or return their own refusal. .NET gateways use the client library, which adds request ids and retries.
 /// </remarks>
 [Alias("pim.ISubscriberGrain")]
-public partial interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrain, IProviderSignInGrain, IUploadGrain, IPhotoBackupGrain, INoticeGrain
+public partial interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrain, IProviderSignInGrain, IUploadGrain, IPhotoBackupGrain, INoticeGrain,
+    IListingPauseGrain
 {
     /// <summary>Creates the subscriber with the four default collections and a first device.</summary>
     /// <returns>A result that indicates whether the subscriber was created. An existing subscriber is left unchanged.</returns>
@@ -178,7 +179,7 @@ public partial interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrai
     [Alias("ClaimDeletions")]
     Task<IReadOnlyList<long>> ClaimDeletionsAsync(RequestId requestId, IReadOnlyList<long> deletions, CancellationToken cancellationToken);
 
-    /// <summary>Claims the task of notifying the subscriber of <see cref="SubscriberInfo.Rollback"/>.</summary>
+    /// <summary>Claims the task of notifying the subscriber of <see cref="SubscriberInfo.Rollback"/> and <see cref="SubscriberInfo.ListingPause"/>.</summary>
     /// <returns>Whether this request is the one that sends the message.</returns>
     [Alias("ClaimRollback")]
     Task<bool> ClaimRollbackAsync(RequestId requestId, CancellationToken cancellationToken);

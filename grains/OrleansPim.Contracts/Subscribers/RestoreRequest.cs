@@ -73,4 +73,9 @@ public sealed record RestoreRequest
     /// <summary>Gets the requesting device that the history records, or <see langword="null"/> for staff.</summary>
     [Id(10)]
     public DeviceId? By { get; init; }
+
+    /// <summary>Gets a value indicating whether photos that were added or replaced after the restore point stay.</summary>
+    /// <remarks>Otherwise a restore that removes one begins a <see cref="ListingPause"/>. A silo before 0.7.0 does neither.</remarks>
+    [Id(11)]
+    public bool KeepsNewerPhotos { get; init; }
 }

@@ -19,4 +19,13 @@ public readonly record struct RestoreResult(
     /// </summary>
     [Id(5)]
     public bool IsRepeated { get; init; }
+
+    /// <summary>Gets the number of newer photos that this call removed, after it began a <see cref="ListingPause"/>.</summary>
+    /// <remarks>It is 0 if the call only undoes restores or chosen entries, and does not include an earlier, interrupted attempt.</remarks>
+    [Id(6)]
+    public int RemovedPhotos { get; init; }
+
+    /// <summary>Gets the items that could not be restored, or <see langword="null"/> if there are none.</summary>
+    [Id(7)]
+    public ExpiredItems? Expired { get; init; }
 }

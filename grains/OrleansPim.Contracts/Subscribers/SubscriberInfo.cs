@@ -125,6 +125,10 @@ public sealed record SubscriberInfo
     [Id(45)]
     public AccountRollback? Rollback { get; init; }
 
+    /// <summary>Gets the pause of the devices' listings, or <see langword="null"/> if there is none.</summary>
+    [Id(300)]
+    public ListingPause? ListingPause { get; init; }
+
     /// <summary>Gets a value indicating whether devices are on hold for <see cref="HeldReason.TotalLoss"/>.</summary>
     [Id(85)]
     public bool AwaitsData { get; init; }

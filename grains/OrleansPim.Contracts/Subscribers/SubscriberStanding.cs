@@ -19,4 +19,8 @@ public sealed record SubscriberStanding(
     /// <summary>Gets a value indicating whether expired uploads still keep chunks from garbage collection.</summary>
     [Id(210)]
     public bool HasExpiredUploads { get; init; }
+
+    /// <inheritdoc cref="SubscriberInfo.ListingPause"/>
+    [Id(300)]
+    public ListingPause? ListingPause { get; init; }
 }

@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
@@ -119,6 +120,10 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     /// <inheritdoc cref="ISubscriberGrain.DismissRollbackAsync"/>
     public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
         RunAsync(NewRequest(), by, (state, _) => RollbackNotice.DecideDismissal(state, epoch, by), cancellationToken);
+
+    /// <inheritdoc cref="IListingPauseGrain.ResumeListingsAsync"/>
+    public Task<bool> ResumeListingsAsync(DateTimeOffset since, DeviceId by, CancellationToken cancellationToken) =>
+        RunAsync(NewRequest(), by, (state, _) => ListingPauses.DecideResume(state, since), cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.RememberBrowserAsync"/>
     public Task<bool> RememberBrowserAsync(RequestId browser, DeviceId device, long stamp, string name, CancellationToken cancellationToken)

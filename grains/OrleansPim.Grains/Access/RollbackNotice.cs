@@ -25,8 +25,7 @@ internal static class RollbackNotice
 
     /// <summary>Whether a message still has to be sent.</summary>
     /// <remarks>Without an e-mail address, the message is a calendar entry. That goes only to subscribers who manage shares, links or devices.</remarks>
-    public static bool IsMessageDue(SubscriberState state, DateTimeOffset time) => state.Stored.Rollback is { Claim.IsEmpty: true }
-        && Find(state, time) is not null
+    public static bool IsMessageDue(SubscriberState state, DateTimeOffset time) => HasUnclaimedCause(state, time)
         && (state.Stored is { Profile.Email.Length: > 0 } or { Grants.Count: > 0 } or { CalendarLinks.Count: > 0 } or { Access.RecoveryCodes.Count: > 0 }
             || state.Devices.Values.Any(device => device.Kind != (int)DeviceKind.First));
 
@@ -35,8 +34,14 @@ internal static class RollbackNotice
     {
         var id = FormerEpochs.ToBytes(requestId.Value);
         return IsMessageDue(state, time)
-            ? AccessEntry.Commit(true, [AccessEntry.Replace(state, subscriber => subscriber.Rollback.Claim = id)])
-            : Decision<bool>.Nothing(state.Stored.Rollback?.Claim == id);
+            ? AccessEntry.Commit(true, [AccessEntry.Replace(state, Claim)])
+            : Decision<bool>.Nothing(state.Stored.Rollback?.Claim == id || state.Stored.ListingPause?.Claim == id);
+
+        void Claim(StoredSubscriber record)
+        {
+            record.Rollback?.Claim = id;
+            record.ListingPause?.Claim = id;
+        }
     }
 
     /// <summary>Removes the notice. Only the account's owner may do so, because the rollback may have reinstated a revoked phone.</summary>
@@ -51,4 +56,9 @@ internal static class RollbackNotice
             ? Decision<bool>.Nothing(true)
             : AccessEntry.Commit(true, [AccessEntry.Replace(state, subscriber => subscriber.Rollback = null)]);
     }
+
+    // One message covers the rollback and the listing pause. A restore that removes photos begins only the pause.
+    private static bool HasUnclaimedCause(SubscriberState state, DateTimeOffset time) =>
+        (state.Stored.Rollback is { Claim.IsEmpty: true } && Find(state, time) is not null)
+        || state.Stored is { ListingPause.Claim.IsEmpty: true, Deletion: null };
 }

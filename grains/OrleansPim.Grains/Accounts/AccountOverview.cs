@@ -1,6 +1,7 @@
 using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Feeds;
 using OrleansPim.Grains.History;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Scheduling;
@@ -35,6 +36,7 @@ internal static class AccountOverview
             UploadBytes = subscriber.Settings.Regions.RequiresReader6 ? state.UploadSummary?.Bytes ?? 0 : null,
             ImportLogFiles = subscriber.Settings.Regions.RequiresReader6 ? state.FindCollection(CollectionId.ImportLog)?.ItemCount ?? 0 : null,
             AwaitsData = state.Stored.AwaitsData,
+            ListingPause = ListingPauses.Find(state),
             Rollback = RollbackNotice.Find(state, subscriber.Settings.Time.GetUtcNow()),
             SignIn = PortalLinks.Describe(state, subscriber.Settings.Time.GetUtcNow()) with
             {

@@ -31,6 +31,7 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
         {
             if (await MayBeNewAsync(request, cancellationToken))
             {
+                RefuseDuringRecovery();
                 await using var creation = subscriber.Existence.NewCreation();
                 if (await creation.BeginAsync(cancellationToken))
                     return await CreateAsync(request, creation, cancellationToken);
@@ -42,6 +43,13 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
         {
             _lock.Release();
         }
+    }
+
+    // The regions may have lost the account. An empty one under its id would hide the vault's copy, and make its devices delete theirs.
+    private void RefuseDuringRecovery()
+    {
+        if (subscriber.Settings.Regions.Recovery is { IsFromVault: false })
+            throw new UnavailableException("No account can be created during a recovery, because the id may belong to one that the regions have lost.");
     }
 
     // The subscribers of a bulk run are nearly all new, so their first read is skipped. That equals a read followed by a long pause, which every creation

@@ -35,12 +35,18 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var condemnationsSeen = ledger.Condemnations;
         BeganAfter = ledger.Committed.Sequence;
         using var replay = await subscriber.StartRestoreAsync(ledger);
-        return await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is var (past, scope)
-            ? await BringBackAsync(
-                ledger, past, needsDeletedAccount ? scope with { NeedsDeletedAccount = true, BeforeDeletion = request.Sequence } : scope,
-                condemnationsSeen, RestoreIdentity.Of(request), cancellationToken)
-            : new RestoreResult(ledger.Committed.Sequence, ledger.Committed.Sequence, 0, 0);
+        if (await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is not var (past, scope))
+            return new RestoreResult(ledger.Committed.Sequence, ledger.Committed.Sequence, 0, 0);
+        scope = needsDeletedAccount
+            ? scope with { NeedsDeletedAccount = true, BeforeDeletion = request.Sequence }
+            : await LeaveOutExpiredAsync(ledger.Committed, past, scope, condemnationsSeen, cancellationToken);
+        return await BringBackAsync(ledger, past, scope, condemnationsSeen, RestoreIdentity.Of(request), cancellationToken);
     }
+
+    /// <inheritdoc cref="RestoreContent.LeaveOutExpiredAsync"/>
+    public Task<RestoreScope> LeaveOutExpiredAsync(
+        SubscriberState now, SubscriberState past, RestoreScope scope, long condemnationsSeen, CancellationToken cancellationToken) =>
+        new RestoreContent(chunks, condemnationsSeen).LeaveOutExpiredAsync(now, past, scope, cancellationToken);
 
     /// <summary>Computes the result of <see cref="RunAsync(RestoreRequest, CancellationToken)"/> without committing it.</summary>
     /// <inheritdoc cref="RunAsync(RestoreRequest, CancellationToken)"/>
@@ -52,8 +58,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var state = subscriber.StateOf(ledger);
         if (await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is not var (past, scope))
             return new RestoreResult(state.Sequence, state.Sequence, 0, 0);
-        var differences = await new RestoreWork(past, scope).CompareAsync(state, cancellationToken);
-        await EnsureContentAsync(state, await FindMissingAsync(state, past, differences, cancellationToken), condemnationsSeen, cancellationToken);
+        scope = await LeaveOutExpiredAsync(state, past, scope, condemnationsSeen, cancellationToken);
         return await RestoreDryRun.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
     }
 
@@ -233,7 +238,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
             _work = null;
         }
 
-        return new RestoreResult(before, last, restored, removed) { IsRepeated = earlier?.Sequence == last };
+        return work.Complete(new RestoreResult(before, last, restored, removed) { IsRepeated = earlier?.Sequence == last });
 
         // If the account is deleted meanwhile, the next decision reports it, and knows whether a part was committed.
         async Task<SubscriberState> ReadAsync() =>
@@ -281,8 +286,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var differences = await new RestoreWork(past, scope).CompareAsync(now, cancellationToken);
         past = await new RestoredEvents(chunks, condemnationsSeen, subscriber.Settings.Time.GetUtcNow())
             .MarkAsync(now, past, scope, differences, cancellationToken);
-        var missing = await FindMissingAsync(now, past, differences, cancellationToken);
-        await EnsureContentAsync(now, missing, condemnationsSeen, cancellationToken);
+        var missing = await new RestoreContent(chunks, condemnationsSeen).EnsureAsync(now, past, differences, cancellationToken);
         return await Bodies.KeepLimitAsync(past, now, missing, condemnationsSeen, cancellationToken);
     }
 
@@ -316,44 +320,5 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Restore, Restore = sofar } };
         content.Mutations.AddRange(step.Mutations);
         return Decision<long>.Commit(content, sequence => sequence) with { NeedsOwner = false };
-    }
-
-    /// <summary>Finds the items whose bodies must be restored.</summary>
-    private static async Task<IReadOnlyList<(CollectionId Collection, StoredItem Item)>> FindMissingAsync(
-        SubscriberState now, SubscriberState past, IReadOnlyList<RestoreDifference> differences, CancellationToken cancellationToken)
-    {
-        var missing = new List<(CollectionId Collection, StoredItem Item)>();
-        await Slices.ForEachAsync(differences, Add, cancellationToken);
-        return missing;
-
-        void Add(RestoreDifference difference)
-        {
-            var (id, name) = difference;
-            if (name is not null && past.FindCollection(id)?.Items.Find(name) is { } item
-                && (now.FindCollection(id)?.Items.Find(name) is not { } present || ItemTag.Of(present) != ItemTag.Of(item)))
-                missing.Add((id, item));
-        }
-    }
-
-    // Chunks that a current item references are not checked: they exist, or are already known to be lost.
-    private async Task EnsureContentAsync(
-        SubscriberState now, IReadOnlyList<(CollectionId Collection, StoredItem Item)> missing, long condemnationsSeen, CancellationToken cancellationToken)
-    {
-        var wanted = missing.SelectMany(one => SubscriberState.ChunksOf(one.Item.Content)).ToHashSet();
-        if (wanted.Count > 0)
-            await Slices.ForEachAsync(now.Chunks(), chunk => wanted.Remove(chunk), cancellationToken);
-        try
-        {
-            await chunks.EnsureAsync(wanted, condemnationsSeen, cancellationToken);
-        }
-        catch (InvalidException exception) when (exception.Reason == InvalidReason.ContentMissing)
-        {
-            throw new InvalidException(
-                exception.Reason,
-                "A photo or long item of that time has been garbage-collected. Choose a later time, restore single collections, or restore from the vault.")
-            {
-                IsContentGone = true,
-            };
-        }
     }
 }

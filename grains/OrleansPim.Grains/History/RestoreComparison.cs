@@ -21,7 +21,7 @@ internal static class RestoreComparison
         {
             yield return new RestoreDifference(then.Id, Item: null);
             var present = now.FindCollection(then.Id);
-            foreach (var item in scope.Removes && present is not null ? present.Items.Items : [])
+            foreach (var item in scope.Removes && present is not null && !scope.Keeps(then.Id) ? present.Items.Items : [])
                 yield return then.Items.Find(item.Name) is null && !scope.IsOfOthers(item.Sequence) ? new RestoreDifference(then.Id, item.Name) : null;
 
             // A collection with different components is recreated, so all its items must be restored.
@@ -32,13 +32,15 @@ internal static class RestoreComparison
         }
 
         foreach (var strange in scope.Removes ? now.Collections.Values.Where(collection => scope.Includes(collection.Id)) : [])
-            yield return past.FindCollection(strange.Id) is null ? new RestoreDifference(strange.Id, Item: null) : null;
+            yield return past.FindCollection(strange.Id) is null && !scope.Keeps(strange.Id) ? new RestoreDifference(strange.Id, Item: null) : null;
     }
 
     /// <summary>Whether an item must be restored: it is missing or different, and the scope does not protect a newer change to it.</summary>
     public static bool IsToComeBack(CollectionState now, StoredItem then, RestoreScope scope)
     {
         var existing = now.Items.Find(then.Name);
+        if (existing is not null && scope.Keeps(now.Id) && !IsSameVersion(existing, then))
+            return false;
         return (existing is null || scope.TakesBackAnswers(existing, then)
                 || (!IsSame(existing, then) && (scope.Overwrites || scope.Own.Contains(existing.Sequence) || ItemReturn.IsUnfinished(existing, then))))
             && !scope.IsNewer(now, then.Name);

@@ -1,4 +1,6 @@
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 
@@ -19,6 +21,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
     private int _bytes;
     private int _restored;
     private int _removed;
+    private int _removedPhotos;
 
     // Whether the current difference did not fit completely, so that the next entry must continue with it.
     private bool _isCut;
@@ -44,7 +47,10 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         // Differences that need no change are skipped now. They produce no further entry, so a finished restore would otherwise look interrupted.
         while (next < differences.Count && !decider._isCut && !new RestoreDecider(decider._state, past, scope, stamp).HasToChange(differences[next]))
             next++;
-        return new RestoreStep(decider._mutations, decider._restored, decider._removed, next, next == differences.Count);
+        return new RestoreStep(decider._mutations, decider._restored, decider._removed, next, next == differences.Count)
+        {
+            RemovedPhotos = decider._removedPhotos,
+        };
     }
 
     private bool HasToChange(RestoreDifference difference)
@@ -215,8 +221,25 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
     private bool IsAboutToLoseIt(CollectionState now, string holder, CollectionState then, string uid) =>
         scope.Overwrites && then.Items.Find(holder) is { } own && own.Uid != uid && !scope.IsNewer(now, holder);
 
+    // The account record may fill a whole entry. So the pause has an entry of its own, and the removal follows in the next one.
+    private bool AwaitsPause(CollectionId id)
+    {
+        if (!scope.PausesForPhotos || !PhotoScope.Includes(id) || ListingPauses.Includes(_state, ListingPauses.RemovedPhotos))
+            return false;
+        _isCut = true;
+        if (_mutations.Count > 0)
+            return true;
+        var record = AccountRecord.Copy(_state);
+        ListingPauses.Begin(record, ListingPauses.RemovedPhotos, stamp.UnixMilliseconds);
+        Do(AccountRecord.Replace(record));
+        return true;
+    }
+
     private void Remove(CollectionId id, string name)
     {
+        if (AwaitsPause(id))
+            return;
+        _removedPhotos += PhotoScope.Includes(id) ? 1 : 0;
         var step = ItemDecider.Decide(_state.FindCollection(id)!, new DeleteItem { Collection = id, Name = new ItemName(name) });
         _removed += Counted(id, 1);
         foreach (var mutation in step.Mutations)
@@ -225,7 +248,11 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
 
     private void Remove(CollectionState collection)
     {
-        _removed += Counted(collection.Id, collection.Items.Items.Count);
+        var photos = PhotoScope.Includes(collection.Id) ? FolderTree.Of(_state, collection.Id).Sum(folder => folder.Items.Items.Count) : 0;
+        if (photos > 0 && AwaitsPause(collection.Id))
+            return;
+        _removedPhotos += photos;
+        _removed += Math.Max(photos, Counted(collection.Id, collection.Items.Items.Count));
         foreach (var mutation in CollectionDecider.Remove(_state, collection))
             Do(mutation);
     }
@@ -239,11 +266,3 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         _state = EntryTransition.Apply(_state, mutation, stamp);
     }
 }
-
-/// <summary>The part of a restore that goes into one entry.</summary>
-/// <param name="Mutations">The entry's mutations; empty if nothing needs to change.</param>
-/// <param name="Restored">The number of restored items.</param>
-/// <param name="Removed">The number of deleted items.</param>
-/// <param name="Next">The index of the difference at which the next step starts.</param>
-/// <param name="IsLast">Whether all differences have been processed.</param>
-internal sealed record RestoreStep(IReadOnlyList<Mutation> Mutations, int Restored, int Removed, int Next, bool IsLast);

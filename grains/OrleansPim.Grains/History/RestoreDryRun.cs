@@ -21,7 +21,7 @@ internal static class RestoreDryRun
         var own = scope.Own.ToHashSet();
         var work = new RestoreWork(past, scope with { LastSeen = Math.Min(scope.LastSeen, before), Own = own });
         await work.RunAsync(() => Task.FromResult(state), ApplyAsync, cancellationToken);
-        return new RestoreResult(before, state.Sequence, restored, removed);
+        return work.Complete(new RestoreResult(before, state.Sequence, restored, removed));
 
         async Task<RestoreStep> ApplyAsync(RestoreWork.Decider decide)
         {

@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 
@@ -58,8 +59,24 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     /// <summary>The last entry before the deletion that this restore undoes; <see langword="null"/> if it undoes none.</summary>
     public long? BeforeDeletion { get; init; }
 
+    /// <summary>The items that stay as they are now, because the content of their past version is gone.</summary>
+    public IReadOnlySet<RestoreDifference> Expired { get; init; } = System.Collections.Immutable.ImmutableHashSet<RestoreDifference>.Empty;
+
+    /// <inheritdoc cref="RestoreRequest.KeepsNewerPhotos"/>
+    public bool KeepsNewerPhotos { get; init; }
+
+    /// <summary>Whether the removal of a photo begins a listing pause. An undo of chosen changes removes only photos that the caller has named.</summary>
+    public bool PausesForPhotos { get; init; }
+
     /// <summary>The scope of a request: a complete restore, or only the missing items.</summary>
-    public static RestoreScope Of(RestoreRequest request) => new(request.Collection, !request.OnlyMissing, !request.OnlyMissing);
+    public static RestoreScope Of(RestoreRequest request) => new(request.Collection, !request.OnlyMissing, !request.OnlyMissing)
+    {
+        KeepsNewerPhotos = request.KeepsNewerPhotos,
+        PausesForPhotos = request is { OnlyRestores: false, OnlyEntries: null },
+    };
+
+    /// <summary>Whether a collection and the bytes of its items stay, whatever the past state has.</summary>
+    public bool Keeps(CollectionId id) => KeepsNewerPhotos && PhotoScope.Includes(id);
 
     /// <summary>Whether a collection itself may be changed, and not only its items.</summary>
     public bool MayRepair(CollectionId id) => Repairable is null || Repairable.Contains(id);

@@ -14,6 +14,8 @@ internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
     /// <summary>The maximum number of entries of one restore: twice the number of items that a subscriber may have.</summary>
     public const int MaximumEntries = SubscriberLimits.Items * 2;
 
+    private int _removedPhotos;
+
     /// <summary>Decides the next entry against the latest state.</summary>
     public delegate RestoreStep Decider(SubscriberState state, DateTimeOffset time);
 
@@ -23,17 +25,21 @@ internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
     /// <summary>The number of possible differences; 0 until the first comparison has finished.</summary>
     public int Total { get; private set; }
 
+    /// <summary>Adds to a result what the ledger does not record of a restore.</summary>
+    public RestoreResult Complete(RestoreResult result) =>
+        result with { RemovedPhotos = scope.PausesForPhotos ? _removedPhotos : 0, Expired = RestoreContent.Describe(scope) };
+
     /// <summary>Lists the differences between the current state and the state to restore.</summary>
     public async Task<IReadOnlyList<RestoreDifference>> CompareAsync(SubscriberState now, CancellationToken cancellationToken)
     {
         if (scope.Places is { } places)
-            return places;
+            return scope.Expired.Count == 0 ? places : [.. places.Except(scope.Expired)];
         var differences = new List<RestoreDifference>();
         await Slices.ForEachAsync(
             RestoreComparison.Run(now, past, scope),
             difference =>
             {
-                if (difference is { } found)
+                if (difference is { } found && !scope.Expired.Contains(found))
                     differences.Add(found);
             },
             cancellationToken);
@@ -60,6 +66,7 @@ internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
                 var step = await commitAsync((state, time) =>
                     RestoreDecider.Decide(state, past, scope, new EntryStamp(state.Sequence + 1, time.ToUnixTimeMilliseconds()), differences, first));
                 next = step.Next;
+                _removedPhotos += step.RemovedPhotos;
                 Done = Math.Max(Done, next);
                 if (step.Mutations.Count == 0)
                     continue;

@@ -61,6 +61,14 @@ internal sealed class UndoPlan
         Paused = [.. Past.Collections.Values.Where(IsPaused).Select(collection => collection.Id)],
     };
 
+    /// <summary>The result without the items that a scope leaves out.</summary>
+    public UndoResult ToResult(RestoreScope scope)
+    {
+        var possible = Changes.Where(change => !scope.Expired.Contains(change.Newest.Place));
+        var counts = StoredChange.Sum(possible.Select(change => change.ToCount()));
+        return ToResult(withContents: false) with { Counts = counts, Expired = RestoreContent.Describe(scope) };
+    }
+
     /// <summary>Whether the undo adds bytes, and leaves the subscriber above a quota.</summary>
     public bool Exceeds(long quota)
     {

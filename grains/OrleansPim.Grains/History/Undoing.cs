@@ -118,8 +118,9 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         var plan = await PlanAsync(ledger, request, identity.Share, cancellationToken);
         if ((request.Quota is not null || identity.Share is not null) && ledger.Committed.QuotaOr(request.Quota) is { } quota && plan.Exceeds(quota))
             throw new InvalidException(InvalidReason.QuotaExceeded, "The undo would exceed the storage quota of the collection's owner.");
-        _newest = (request.Order, plan.ToResult(withContents: false));
-        return await restore.BringBackAsync(ledger, plan.Past, plan.Scope, condemnationsSeen, identity, cancellationToken);
+        var scope = await restore.LeaveOutExpiredAsync(ledger.Committed, plan.Past, plan.Scope, condemnationsSeen, cancellationToken);
+        _newest = (request.Order, plan.ToResult(scope));
+        return await restore.BringBackAsync(ledger, plan.Past, scope, condemnationsSeen, identity, cancellationToken);
     }
 
     private async Task<UndoResult> DescribeAsync(

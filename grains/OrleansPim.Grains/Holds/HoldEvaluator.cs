@@ -8,7 +8,7 @@ using OrleansPim.Replication.Regions;
 namespace OrleansPim.Grains.Holds;
 
 /// <summary>Checks a subscriber's state against high-water marks (rule L2), and owns the resulting hold.</summary>
-/// <remarks>The hold exists only in this activation's memory. Reads no region. Not thread-safe: all calls on the grain's scheduler.</remarks>
+/// <remarks>Reads no region; <c>StoredHolds</c> carries a hold beyond the activation. Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class HoldEvaluator(SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness)
 {
     private readonly LedgerId _ledgerId = new(id.Value);
@@ -98,6 +98,33 @@ internal sealed class HoldEvaluator(SubscriberId id, LedgerSettings settings, Gr
                 : null,
         };
         return Hold.ToException(_ledgerId);
+    }
+
+    /// <summary>Continues the hold of another activation. The next request checks the ledger against its mark.</summary>
+    /// <returns><see langword="false"/> if the present hold has a mark of another epoch, which must be checked first.</returns>
+    public bool TryResume(HeldReason reason, DateTimeOffset since, LedgerSighting mark, DeviceId? device)
+    {
+        if (Hold is { Epoch: { } epoch } && epoch != mark.Epoch)
+            return false;
+        if (Hold is null)
+            instruments.Held(reason);
+        var hold = Hold ?? new Hold(reason, since, settings.Time.GetTimestamp());
+        Hold = hold with
+        {
+            Epoch = mark.Epoch,
+            Witnessed = Math.Max(mark.Sequence, hold.Witnessed),
+            Devices = device is { } reporter ? hold.Devices.Add(reporter.Value) : hold.Devices,
+        };
+        CheckAgainNow();
+        return true;
+    }
+
+    /// <summary>Makes the next request read the regions, without waiting for <see cref="Hold.RecheckInterval"/>.</summary>
+    public void CheckAgainNow()
+    {
+        var interval = (long)Math.Ceiling(Hold.RecheckInterval.TotalSeconds * settings.Time.TimestampFrequency);
+        if (Hold is { } hold)
+            Hold = hold with { CheckedAt = settings.Time.GetTimestamp() - interval };
     }
 
     /// <summary>Lifts the hold.</summary>

@@ -12,7 +12,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Grains.Holds;
 
-/// <summary>The register with what holds need outside the ledgers: the <see cref="TokenEvidence"/>, and the revocations made during a hold.</summary>
+/// <summary>The register with what holds need outside the ledgers: their marks, the <see cref="TokenEvidence"/>, and the revocations made meanwhile.</summary>
 /// <remarks>
 /// Each silo keeps a copy and refreshes it in the background, so commits and polls make no request for it. If the register cannot be read, the silo logs
 /// that and keeps its last copy: one register must not stop all subscribers. Thread-safe.
@@ -33,12 +33,19 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
     // Reads and writes take turns, so an older result never replaces the copy of a newer one.
     private readonly AsyncLock _turn = new();
 
+    // New holds wait for each other, so that one write stores all that have arrived meanwhile.
+    private readonly AsyncLock _saving = new();
+
     // The request ids of revocations that are in their ledgers, until the next refresh removes them from the register.
     private readonly ConcurrentDictionary<string, bool> _applied = new();
 
     private readonly TokenEvidence _tokens = new(settings.Time);
 
+    private readonly HoldEvidenceChanges _holds = new();
     private Copy? _copy;
+
+    // When the last attempt of ReadAgainAsync began.
+    private long _readAt = long.MinValue;
     private volatile bool _isFailing;
 
     /// <summary>Whether a token with a wrong signature may be from a device that has lost items. Without a copy of the register, it may.</summary>
@@ -48,22 +55,49 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
     /// <remarks>Reads the register only if this process has no copy yet. Once a refresh has failed, only the refreshes try again.</remarks>
     public async ValueTask<IReadOnlyList<PendingRevocation>> FindRevocationsAsync(SubscriberId subscriber, CancellationToken cancellationToken)
     {
-        if (_copy is null && !_isFailing)
-        {
-            try
-            {
-                Interlocked.CompareExchange(ref _copy, new Copy(await ReadAsync(cancellationToken)), null);
-            }
-            catch (ReplicationException)
-            {
-                // The next refresh logs it.
-            }
-        }
-
+        await EnsureCopyAsync(cancellationToken);
         return _copy?.Revocations is { } all && all.Contains(subscriber.Value)
             ? [.. all[subscriber.Value].Where(revocation => !_applied.ContainsKey(revocation.RequestId))]
             : [];
     }
+
+    /// <summary>The subscribers that have a stored hold, as of the last copy.</summary>
+    public IEnumerable<string> HeldSubscribers => _copy?.Holds.Keys ?? Enumerable.Empty<string>();
+
+    /// <summary>Returns a subscriber's stored hold; <see langword="null"/> if there is none.</summary>
+    /// <param name="subscriber">The subscriber.</param>
+    /// <param name="notBefore">A timestamp. The register is read once after it, because the subscriber's former silo may have died then.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    public async ValueTask<HoldEvidence?> FindHoldAsync(SubscriberId subscriber, long notBefore, CancellationToken cancellationToken)
+    {
+        if (Volatile.Read(ref _readAt) < notBefore && !_isFailing)
+            await ReadAgainAsync(notBefore, cancellationToken);
+        await EnsureCopyAsync(cancellationToken);
+        return _copy?.Holds.GetValueOrDefault(subscriber.Value);
+    }
+
+    /// <summary>Stores a hold, together with those of concurrent calls. If that fails, the refreshes try again.</summary>
+    public async Task AddHoldAsync(HoldEvidence hold)
+    {
+        if (_copy?.Holds is { Count: >= HoldEvidenceChanges.MaximumHolds } stored && !stored.ContainsKey(hold.Subscriber))
+            return;
+        _holds.Add(hold);
+        if (_isFailing)
+            return;
+        await _saving.TakeAsync(CancellationToken.None);
+        try
+        {
+            if (_holds.IsAny && !_isFailing)
+                await RefreshAsync(CancellationToken.None);
+        }
+        finally
+        {
+            _saving.Release();
+        }
+    }
+
+    /// <summary>Notes that a ledger has passed the mark of its stored hold. The next refresh removes the hold.</summary>
+    public void NoteEnded(HoldEvidence hold) => _holds.End(hold);
 
     /// <summary>Stores a revocation and the mark of its hold on a quorum, in place of an earlier one of the same device.</summary>
     /// <exception cref="UnavailableException">Too many revocations are pending.</exception>
@@ -129,10 +163,11 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
             await ChangeAsync(_tokens.SetClaim, acceptsLoss: false, cancellationToken);
     }
 
-    /// <summary>Renews the copy, records a new key or claim, and removes the applied revocations. Logs the first of a series of failures.</summary>
+    /// <summary>Renews the copy, records new keys, claims and holds, and removes what has ended. Logs the first of a series of failures.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         var (key, applied) = (_tokens.TakeUnrecordedKey(), _applied.Keys.ToHashSet());
+        var holds = _holds.Read();
         try
         {
             await ChangeAsync(Tidy, acceptsLoss: false, cancellationToken);
@@ -148,12 +183,14 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
 
         foreach (var id in applied)
             _applied.TryRemove(id, out _);
+        _holds.Forget(holds);
 
         void Tidy(HoldRecord record)
         {
             _tokens.SetKey(record, key);
             _tokens.SetClaim(record);
             Remove(record, revocation => applied.Contains(revocation.RequestId));
+            HoldEvidenceChanges.Apply(record, holds);
         }
     }
 
@@ -171,6 +208,43 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
             {
                 // A failed background service ends the host, and logging could fail as well.
             }
+        }
+    }
+
+    private async ValueTask EnsureCopyAsync(CancellationToken cancellationToken)
+    {
+        if (_copy is null && !_isFailing)
+        {
+            try
+            {
+                Interlocked.CompareExchange(ref _copy, new Copy(await ReadAsync(cancellationToken)), null);
+            }
+            catch (ReplicationException)
+            {
+                // The next refresh logs it.
+            }
+        }
+    }
+
+    // Concurrent callers share one read. After a failure the last copy stays in use, and the next refresh logs the cause.
+    private async Task ReadAgainAsync(long notBefore, CancellationToken cancellationToken)
+    {
+        await _turn.TakeAsync(cancellationToken);
+        var began = settings.Time.GetTimestamp();
+        try
+        {
+            if (Volatile.Read(ref _readAt) >= notBefore)
+                return;
+            _copy = new Copy(await ReadAsync(cancellationToken));
+            Volatile.Write(ref _readAt, began);
+        }
+        catch (ReplicationException)
+        {
+            Volatile.Write(ref _readAt, began);
+        }
+        finally
+        {
+            _turn.Release();
         }
     }
 
@@ -249,10 +323,13 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
         var known = _copy?.Record ?? new HoldRecord();
         record.Revocations.AddRange(known.Revocations.Except(record.Revocations).Take(MaximumRevocations - record.Revocations.Count).ToList());
         record.UnprovenClaimUnixMs = Math.Max(record.UnprovenClaimUnixMs, known.UnprovenClaimUnixMs);
+        HoldEvidenceChanges.Apply(record, [.. known.Holds.Select(hold => new HoldEvidenceChanges.Change(hold, HasEnded: false))]);
     }
 
     private sealed record Copy(HoldRecord Record)
     {
         public ILookup<string, PendingRevocation> Revocations { get; } = Record.Revocations.ToLookup(revocation => revocation.Subscriber);
+
+        public Dictionary<string, HoldEvidence> Holds { get; } = Record.Holds.DistinctBy(hold => hold.Subscriber).ToDictionary(hold => hold.Subscriber);
     }
 }

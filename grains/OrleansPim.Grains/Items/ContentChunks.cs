@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
@@ -79,17 +80,32 @@ internal sealed class ContentChunks(LedgerBlobs blobs)
     /// <exception cref="InvalidException">A chunk was never stored, or was deleted as garbage.</exception>
     public async Task EnsureAsync(IEnumerable<BlobHash> chunks, long condemnationsSeen, CancellationToken cancellationToken)
     {
-        var voters = blobs.Blobs.VoteDigest;
-        foreach (var group in chunks.Where(hash => _storedAt != condemnationsSeen || !_stored.Contains((hash, voters))).Chunk(InlineBodies.Concurrency))
-            await Task.WhenAll(group.Select(hash => EnsureAsync(hash, voters, condemnationsSeen, cancellationToken)));
-    }
-
-    private async Task EnsureAsync(BlobHash hash, int voters, long condemnationsSeen, CancellationToken cancellationToken)
-    {
-        if (!await blobs.Blobs.EnsureAsync(blobs.Keys.Content(hash), hash, cancellationToken))
+        await foreach (var hash in FindGoneAsync(chunks, condemnationsSeen, cancellationToken))
+        {
             throw new InvalidException(
                 InvalidReason.ContentMissing, $"Chunk {hash} was not uploaded, or was garbage-collected because no item referred to it. Upload it again.");
-        Remember(hash, voters, condemnationsSeen);
+        }
+    }
+
+    /// <summary>Returns the chunks that no region has, and ensures that the others are on a quorum.</summary>
+    public async IAsyncEnumerable<BlobHash> FindGoneAsync(
+        IEnumerable<BlobHash> chunks, long condemnationsSeen, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var voters = blobs.Blobs.VoteDigest;
+        foreach (var group in chunks.Where(hash => _storedAt != condemnationsSeen || !_stored.Contains((hash, voters))).Chunk(InlineBodies.Concurrency))
+        {
+            var areStored = await Task.WhenAll(group.Select(hash => TryEnsureAsync(hash, voters, condemnationsSeen, cancellationToken)));
+            foreach (var hash in group.Where((_, index) => !areStored[index]))
+                yield return hash;
+        }
+    }
+
+    private async Task<bool> TryEnsureAsync(BlobHash hash, int voters, long condemnationsSeen, CancellationToken cancellationToken)
+    {
+        var isStored = await blobs.Blobs.EnsureAsync(blobs.Keys.Content(hash), hash, cancellationToken);
+        if (isStored)
+            Remember(hash, voters, condemnationsSeen);
+        return isStored;
     }
 
     /// <exception cref="InvalidException">The id is malformed.</exception>

@@ -1,4 +1,5 @@
 using Orleans.Concurrency;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 
@@ -37,6 +38,7 @@ internal sealed class ItemReads(SubscriberLedger subscriber, ContentChunks chunk
     /// <summary>Returns a checked page of a state; <see langword="null"/> if there is no such collection.</summary>
     public async ValueTask<ItemPage?> ListAsync(SubscriberState state, ListRequest request, CancellationToken cancellationToken)
     {
+        ListingPauses.CheckListing(state, request.Collection);
         var page = StateReads.List(state, request);
         if (page is not null && request.WithBodies && await bodies.FillAsync(page.Items, cancellationToken) is var items && !ReferenceEquals(items, page.Items))
             page = page with { Items = [.. items.OfType<Item>()] };

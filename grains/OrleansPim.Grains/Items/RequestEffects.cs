@@ -39,7 +39,8 @@ internal sealed record RequestEffects([property: Id(0)] ulong[] Required, [prope
             index += IsFolderTombstone(entry, index) ? 2 : 0;
             var mutation = entry.Mutations[index];
             if (mutation is { TombstonesForgotten: not null } or { PhotoBackupChanged: not null } or { NoticesChanged: not null }
-                or { UploadsChanged: not null } or { PhotoRecordsKept: not null } || QueuesNotices(mutation.SchedulingChanged))
+                or { UploadsChanged: not null } or { PhotoRecordsKept: not null } or { NewWindowsKept: not null }
+                || QueuesNotices(mutation.SchedulingChanged))
                 continue;
             var effect = FindRewritten(entry, mutation) ?? Of(mutation);
             if (!Required.Contains(effect) && !Allowed.Contains(effect) && !Allowed.Contains(AnyPropertiesOf(mutation)))

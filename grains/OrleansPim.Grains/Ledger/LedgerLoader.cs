@@ -235,7 +235,7 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
             ledger = await TryReadAsync(new LedgerOpening<SubscriberState> { BeforeLoad = opening.BeforeLoad });
         if (ledger is not null)
             await CheckAsync(ledger, marks);
-        else if (isActive || marks.Count > 0 || restore?.Cause == RecoveryCause.Restored)
+        else if (isActive || marks.Count > 0 || subscriber.Hold is { Reason: HeldReason.Lost, Epoch: not null } || restore?.Cause == RecoveryCause.Restored)
             throw subscriber.Holds.PlaceForMissingHead(marks, restore);
         else if (subscriber.Hold is { Reason: HeldReason.Recovering, Sequence: null })
             subscriber.Holds.Lift(); // The hold of case 3 ends: the vault did not have this id.
@@ -288,7 +288,10 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
         }
 
         if (subscriber.Holds.Lift())
+        {
+            subscriber.StoredHolds?.NoteEnd();
             SubscriberLog.Released(Settings.Logger, LedgerId, state.Sequence);
+        }
 
         // A ledger without entries has no epoch, and therefore no mark.
         if (state.Sequence > 0)

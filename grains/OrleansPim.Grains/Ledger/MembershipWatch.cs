@@ -19,6 +19,9 @@ internal sealed class MembershipWatch(TimeProvider time)
     /// <summary>Whether another silo's status changed within <see cref="SettlingTime"/>.</summary>
     public bool IsSettling => Volatile.Read(ref _changedAt) is var changedAt and not Never && time.GetElapsedTime(changedAt) < SettlingTime;
 
+    /// <summary>The timestamp of the last change; <see cref="long.MinValue"/> if there was none.</summary>
+    public long ChangedAt => Volatile.Read(ref _changedAt);
+
     /// <summary>Records that another silo's status has changed.</summary>
     public void Notice() => Volatile.Write(ref _changedAt, time.GetTimestamp());
 }

@@ -76,8 +76,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         long? condemnationsSeen,
         CancellationToken cancellationToken)
     {
-        if (subscriber.Revocations is { } revocations)
-            await revocations.ApplyAsync(requestId, cancellationToken);
+        await subscriber.ApplyHoldRegisterAsync(requestId, cancellationToken);
         long? firstSequence = null;
         var completion = new EntryCompletion<TResult>(decide, device, CompleteEntry);
         for (var (attempt, preparations) = (1, 0); ;)
@@ -181,7 +180,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         var now = time.GetUtcNow();
         var before = ledger.Decided;
         var decision = authorization.Decide(before, now, requestId, device, decide);
-        decision = SuspendedAccount.Check(before, subscriber.Id, requestId, DeletedAccount.Check(before, subscriber.Id, requestId, decision));
+        decision = ApplyAccountRules(before, now, requestId, decision);
         if (decision.Content is not { } content)
         {
             if (ledger.Committed.Requests.Find(requestId) is null)
@@ -225,6 +224,13 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
             subscriber.Blobs.Blobs.Background.Add(ReportWhenSettledAsync(ledger, before, now));
             throw;
         }
+    }
+
+    private Decision<TResult> ApplyAccountRules<TResult>(SubscriberState state, DateTimeOffset time, RequestId requestId, Decision<TResult> decision)
+    {
+        decision = DeletedAccount.Check(state, subscriber.Id, requestId, decision);
+        decision = SuspendedAccount.Check(state, subscriber.Id, requestId, decision);
+        return subscriber.Settings.Regions.RequiresReader7 ? DeletionWindowMarker.Add(state, time, decision) : decision;
     }
 
     private void ReportDuringQuestion(SubscriberState before, SubscriberState committed)

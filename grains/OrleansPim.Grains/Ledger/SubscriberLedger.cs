@@ -93,6 +93,9 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     /// <summary>Commits the revocations of a past hold before each read and change; <see langword="null"/> outside a silo.</summary>
     public HeldRevocations? Revocations { get; set; }
 
+    /// <summary>Carries holds from one activation to the next; <see langword="null"/> outside a silo.</summary>
+    public StoredHolds? StoredHolds { get; set; }
+
     /// <summary>How many calls are reinstating the deleted account. They restore the items first, which looks like an interrupted deletion.</summary>
     public int Returns { get; set; }
 
@@ -225,6 +228,8 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         await Readers.RequireAsync(cancellationToken);
         try
         {
+            if (StoredHolds is not null)
+                await StoredHolds.ResumeAsync(cancellationToken);
             var ledger = await TryOpenForExaminationAsync(cancellationToken);
             if (ledger is not null && Revocations is not null)
                 await Revocations.CheckMarksAsync(ledger.Committed, cancellationToken);
@@ -233,12 +238,23 @@ internal sealed class SubscriberLedger : IAsyncDisposable
                 IsLeaving = Returns == 0 && ledger?.Committed is { Stored.Deletion: not null, ItemCount: > 0 },
                 HasExpiredUploads = ledger is not null && UploadTable.HasExpired(ledger.Committed, Settings.Time.GetUtcNow()),
                 TotalLossHold = ledger is null ? null : TotalLossHold.Find(ledger.Committed),
+                ListingPause = ledger is null ? null : ListingPauses.Find(ledger.Committed),
             };
         }
         catch (Exception exception) when (Hold is not null && exception is UnavailableException or CorruptReplicasException)
         {
             return new SubscriberStanding(true, Hold?.Sequence, Hold?.ToContract());
         }
+    }
+
+    /// <summary>Resumes a stored hold, and commits the revocations of a past one. Every read and every change calls it first.</summary>
+    /// <inheritdoc cref="HeldRevocations.ApplyAsync"/>
+    public async ValueTask ApplyHoldRegisterAsync(RequestId? request, CancellationToken cancellationToken)
+    {
+        if (StoredHolds is not null)
+            await StoredHolds.ResumeAsync(cancellationToken);
+        if (Revocations is not null)
+            await Revocations.ApplyAsync(request, cancellationToken);
     }
 
     /// <summary>Waits a bounded time for commits, upkeep and lagging replicas.</summary>
@@ -286,8 +302,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
 
     private async ValueTask<SummaryRead?> TryReadWithoutItemsAsync(ReadConsistency consistency, bool needsProperties, CancellationToken cancellationToken)
     {
-        if (Revocations is not null)
-            await Revocations.ApplyAsync(null, cancellationToken);
+        await ApplyHoldRegisterAsync(null, cancellationToken);
         if (await Summaries.TryReadAsync(consistency, needsProperties, cancellationToken) is { } summary)
         {
             return Readers.Admits(summary.State, consistency)
@@ -314,8 +329,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     // If the confirmation is fenced (rule B5), the ledger is opened again, and case 2 returns it unless an older one was adopted meanwhile.
     private async ValueTask<Ledger<SubscriberState>?> TryOpenUncheckedAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
     {
-        if (Revocations is not null)
-            await Revocations.ApplyAsync(null, cancellationToken);
+        await ApplyHoldRegisterAsync(null, cancellationToken);
         var arrivedAt = Settings.Time.GetTimestamp();
         while (true)
         {

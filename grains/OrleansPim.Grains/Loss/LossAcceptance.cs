@@ -1,4 +1,3 @@
-using System.Globalization;
 using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Ledger;
@@ -7,6 +6,7 @@ using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Ledger.Salvage;
 using OrleansPim.Replication.Recovery;
 
@@ -27,6 +27,12 @@ namespace OrleansPim.Grains.Loss;
 /// </remarks>
 internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChanges changes)
 {
+    /// <summary>The name of the history with which an account starts again if nothing is left of it.</summary>
+    public const string NoHistory = "none";
+
+    /// <summary>Whether the listings of contacts and calendars pause even if no change is known to be lost.</summary>
+    public bool PausesItems { get; init; }
+
     private LedgerId LedgerId => new(subscriber.Id.Value);
 
     /// <summary>Accepts the loss and lifts the hold.</summary>
@@ -47,6 +53,10 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         // The existence record may be undecided too (rule V2e), and an opening without a head needs it.
         if (salvages)
             await subscriber.Existence.DecideAsync(cancellationToken);
+
+        // The ledger may have gained the vault's entries since the hold was last checked.
+        if (!salvages)
+            subscriber.Holds.CheckAgainNow();
         var standing = await subscriber.ExamineAsync(cancellationToken);
 
         // Only accept-loss (salvages) lifts the hold after a total loss. The end of a later recovery says nothing about what the devices have saved.
@@ -63,6 +73,8 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         // A recovery has already chosen the version for all subscribers.
         if (hold.Reason != HeldReason.Recovering)
             await VersionAfterLoss.ChooseAsync(subscriber.Settings, cancellationToken);
+        if (history == NoHistory)
+            return await StartAgainAsync(hold, cancellationToken);
         return NeedsSalvage(hold) ? await SalvageAsync(hold, history, cancellationToken) : await ContinueAsync(hold, cancellationToken);
     }
 
@@ -81,7 +93,39 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
             () => LedgerSalvage.FindAsync(subscriber.Settings, LedgerId, CreateInitialState(), cancellationToken)) ?? throw NoDataLeft());
     }
 
-    private static InvalidException NoDataLeft() => new(InvalidReason.NotHeld, "No data is left to recover from.");
+    private InvalidException NoDataLeft() => new(
+        InvalidReason.NotHeld,
+        $"No data is left to recover from. If pim vault restore {subscriber.Id} finds no backup either, create the account again, on hold until its "
+        + $"devices' data is saved: pim subscriber accept-loss {subscriber.Id} --history {NoHistory}");
+
+    // The account begins as after a total loss (rule L8), and without a password. It lists the mark's epoch as abandoned, and so passes that mark.
+    private async Task<SubscriberHold> StartAgainAsync(Hold hold, CancellationToken cancellationToken)
+    {
+        var settings = subscriber.Settings;
+        var remaining = await RefuseIfCorruptAsync(() => LedgerSalvage.ListAsync<SubscriberState>(settings, LedgerId, cancellationToken));
+        if (hold.Reason != HeldReason.Lost || remaining.Count > 0)
+            throw new InvalidException(InvalidReason.NotHeld, "The regions still have data of this subscriber. Run the command without --history.");
+        await settings.EndAllTermsAsync();
+        var ledger = await Ledger<SubscriberState>.OpenOrCreateAsync(settings, LedgerId, cancellationToken);
+        try
+        {
+            await subscriber.Existence.ReachAsync(ExistenceStage.Active, cancellationToken);
+            await changes.RunAsync(
+                ledger, new RequestId(settings.Ids.NextId()), DeviceId.Administration,
+                (state, _) => LossDecider.DecideNewStart(state, hold.Epoch, settings.Ids.NextId(), settings.Regions.Recovery), cancellationToken);
+        }
+        catch
+        {
+            await ledger.DisposeAsync();
+            throw;
+        }
+
+        await subscriber.Loader.AdoptAfterLossAsync(ledger);
+        SubscriberLog.LossAccepted(settings.Logger, LedgerId, 0, hold.Witnessed);
+        var detail = "The account is empty, and on hold until its owner has imported the devices' data. "
+            + $"To let the owner in: pim device add {subscriber.Id} LABEL";
+        return hold.ToContract() with { Reason = HeldReason.TotalLoss, Sequence = 0, Detail = detail };
+    }
 
     private Task<SubscriberHold> LiftAsync(SubscriberHold hold, CancellationToken cancellationToken) => changes.RunAsync(
         new RequestId(subscriber.Settings.Ids.NextId()),
@@ -123,7 +167,7 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
     private async Task<SubscriberHold> ContinueAsync(Hold hold, CancellationToken cancellationToken)
     {
         var ledger = await Ledger<SubscriberState>.OpenAsync(subscriber.Settings, LedgerId, cancellationToken) ?? throw NoDataLeft();
-        await CommitAsync(ledger, hold.Sequence, hold.Epoch, lastCommon: null, cancellationToken);
+        await CommitAsync(ledger, hold.Sequence, hold, lastCommon: null, cancellationToken);
         if (hold.IsProven)
             SubscriberLog.LossAccepted(subscriber.Settings.Logger, LedgerId, hold.Sequence ?? 0, hold.Witnessed);
         return hold.ToContract();
@@ -134,23 +178,24 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         var (ledger, remaining) = await RefuseIfCorruptAsync(
             () => LedgerSalvage.OpenAsync(subscriber.Settings, LedgerId, CreateInitialState(), history, cancellationToken)) ?? throw NoDataLeft();
         var accepted = Describe(hold, remaining);
-        await CommitAsync(ledger, remaining.State.Sequence, hold.Epoch, remaining.LastCommon, cancellationToken);
+        await CommitAsync(ledger, remaining.State.Sequence, hold, remaining.LastCommon, cancellationToken);
         SubscriberLog.LossAccepted(subscriber.Settings.Logger, LedgerId, remaining.LastCommon, remaining.State.Sequence);
         return accepted;
     }
 
     private async Task CommitAsync(
-        Ledger<SubscriberState> ledger, long? expectedSequence, Guid? markEpoch, long? lastCommon, CancellationToken cancellationToken)
+        Ledger<SubscriberState> ledger, long? expectedSequence, Hold hold, long? lastCommon, CancellationToken cancellationToken)
     {
         var ids = subscriber.Settings.Ids;
+        var paused = hold.IsProven ? ListingPauses.KnownGap : ListingPauses.OfPossibleGap(PausesItems);
         try
         {
             // The lost entries may have named any term (rule T3).
             await subscriber.Settings.EndAllTermsAsync();
             await changes.RunAsync(
                 ledger, new RequestId(ids.NextId()), DeviceId.Administration,
-                (state, time) => LossDecider.Decide(state, expectedSequence, markEpoch, ids.NextId(), subscriber.Settings.Regions.Recovery, time, lastCommon)
-                    .EvenIfDeleted(),
+                (state, time) => LossDecider.Decide(
+                    state, expectedSequence, hold.Epoch, ids.NextId(), subscriber.Settings.Regions.Recovery, time, paused, lastCommon).EvenIfDeleted(),
                 cancellationToken);
         }
         catch
@@ -200,27 +245,5 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         var draft = new EntryDraft(
             subscriber.Settings.Time.GetUtcNow(), DeviceId.Administration.Value, ids.NextId(), Google.Protobuf.MessageExtensions.ToByteArray(content));
         return SubscriberState.Empty.Apply(Entry.Create(draft, 1, Entry.Origin(LedgerId), subscriber.Settings.WriterRelease));
-    }
-}
-
-/// <summary>Writes the message that lists the remaining histories of a subscriber whose head is lost, and explains how to choose one.</summary>
-internal static class HistoryChoices
-{
-    /// <summary>Returns the message.</summary>
-    /// <param name="id">The subscriber.</param>
-    /// <param name="remaining">The histories, longest first; at least one.</param>
-    public static string Describe(SubscriberId id, IReadOnlyList<(LeftHistory History, SubscriberState State)> remaining) =>
-        "The head is lost in every region, and some regions hold a longer history than a quorum does. "
-        + "That history may be the newest stored data, or it may be forged. "
-        + $"{string.Join("; ", remaining.Select(choice => Describe(choice.History, choice.State)))}. "
-        + $"If there is a vault, `pim vault restore {id}` restores the verified data. "
-        + $"Otherwise choose one of these histories: pim subscriber accept-loss {id} --history NAME";
-
-    private static string Describe(LeftHistory history, SubscriberState state)
-    {
-        var changed = state.Devices.Values.Select(device => Math.Max(device.LastChangedUnixMs, device.CreatedUnixMs)).DefaultIfEmpty().Max();
-        var when = changed == 0 ? "time of last change unknown" : $"last changed about {DateTimeOffset.FromUnixTimeMilliseconds(changed):u}";
-        var where = history.Regions.Count == 0 ? "not complete in any single region" : $"in {string.Join(", ", history.Regions)}";
-        return string.Create(CultureInfo.InvariantCulture, $"{history.Name} has {history.End.Sequence:N0} entries and {state.ItemCount:N0} items, {when}, {where}");
     }
 }

@@ -16,11 +16,12 @@ internal static class LossDecider
     /// <param name="epoch">The new epoch.</param>
     /// <param name="recovery">The recovery that is in progress; <see langword="null"/> if there is none.</param>
     /// <param name="time">The current time.</param>
+    /// <param name="paused">The listings to pause.</param>
     /// <param name="lastCommon">The last entry before the first lost one; <see langword="null"/> if that is the state's newest entry.</param>
     /// <param name="lastCommonTime">The time of the last entry before the loss; <see langword="null"/> if it is unknown.</param>
     /// <exception cref="ConflictException">The ledger has changed since the loss was examined.</exception>
     public static Decision<bool> Decide(
-        SubscriberState state, long? expectedSequence, Guid? witnessed, Guid epoch, ClusterRecovery? recovery, DateTimeOffset time,
+        SubscriberState state, long? expectedSequence, Guid? witnessed, Guid epoch, ClusterRecovery? recovery, DateTimeOffset time, PausedListings paused,
         long? lastCommon = null, DateTimeOffset? lastCommonTime = null)
     {
         if (state.Sequence != expectedSequence)
@@ -35,6 +36,23 @@ internal static class LossDecider
         // Each sign-out and each used code replaces the account record. So the lost ones are newer than that record, unless the history has a gap.
         var since = lastCommonTime ?? StateViews.ToTime(lastCommon < state.Sequence ? state.BornUnixMs : state.Stored.CreatedUnixMs);
         subscriber.Rollback = RollbackNotice.Begin(state, since, time);
+        ListingPauses.Begin(subscriber, paused, time.ToUnixTimeMilliseconds());
         return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber), _ => true);
+    }
+
+    /// <summary>Founds an account again, of which nothing is left.</summary>
+    /// <param name="state">The state of a ledger without entries.</param>
+    /// <param name="witnessed">The epoch of the mark that proves the former account; <see langword="null"/> if there is no mark.</param>
+    /// <param name="epoch">The new epoch.</param>
+    /// <param name="recovery">The recovery that is in progress; <see langword="null"/> if there is none.</param>
+    /// <exception cref="ConflictException">The ledger has entries.</exception>
+    public static Decision<bool> DecideNewStart(SubscriberState state, Guid? witnessed, Guid epoch, ClusterRecovery? recovery)
+    {
+        if (state.Sequence > 0)
+            throw new ConflictException("The ledger has been restored meanwhile. Check the subscriber again.");
+        var content = new EntryContent { Mutations = { DeviceDecider.Found(epoch, recovery, isOnHold: true) } };
+        if (witnessed is { } former)
+            content.Mutations[0].AccountRecordReplaced.Subscriber.FormerLives.Add(new StoredFormerLife { Epoch = FormerEpochs.ToBytes(former) });
+        return Decision<bool>.Commit(content, _ => true);
     }
 }

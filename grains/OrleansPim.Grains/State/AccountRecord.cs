@@ -9,8 +9,8 @@ namespace OrleansPim.Grains.State;
 /// <para>
 /// The record is always replaced as a whole, so it must fit into one entry of 47 KiB, together with the revocation of all devices. The budgets
 /// below add up to 38.5 KiB. The rest is for the parts that have no byte budget: the profile (3 KiB), the list of intended mass deletions, the
-/// newest resync, the terms, and 26 bytes for each former epoch. AccountRecordTests fills all parts at once. With 16 former epochs, about 130 bytes remain:
-/// a new list needs a mutation and a snapshot record of its own.
+/// newest resync, the terms, a listing pause, and 26 bytes for each former epoch. AccountRecordTests fills all parts at once. With 16 former epochs, about
+/// 100 bytes remain: a new list needs a mutation and a snapshot record of its own.
 /// </para>
 /// <para>The head's summary copies the record. If that makes the summary too long, the head has none, and a poll opens the ledger instead.</para>
 /// </remarks>

@@ -10,7 +10,7 @@ namespace OrleansPim.Grains.State;
 /// </remarks>
 internal sealed class DeletionWindows
 {
-    /// <summary>The maximum number of windows. Beyond it, the oldest unmarked window is dropped, or else the oldest of all.</summary>
+    /// <summary>The maximum number of windows. Beyond it, <see cref="Trim"/> drops one.</summary>
     public const int Maximum = 64;
 
     // How many of a collection's newest mass deletions are checked for an undone repair.
@@ -61,8 +61,14 @@ internal sealed class DeletionWindows
         next.Items += items;
         if (next.MarkedSequence == 0 && MassDeletion.IsMass(next.Items, next.OutOf))
             next.MarkedSequence = stamp.Sequence;
-        return new DeletionWindows(Trim(isOpen ? _windows.SetItem(last, next) : _windows.Add(next)));
+        return new DeletionWindows(Trim(isOpen ? _windows.SetItem(last, next) : _windows.Add(next), stamp));
     }
+
+    /// <summary>The collection from which a mutation deletes; <see langword="null"/> if it deletes nothing.</summary>
+    public static CollectionKey? KeyOfDeletion(Mutation mutation) => mutation.ItemDeleted?.Key ?? mutation.CollectionDeleted?.Key;
+
+    /// <summary>How many windows can begin without displacing one that is marked or still counts.</summary>
+    public int CountRoom(long unixMilliseconds) => Maximum - _windows.Count(window => !HasEndedUnmarked(window, unixMilliseconds));
 
     /// <summary>Whether an entry marked a window, and no earlier entry marked one that began at about the same time.</summary>
     public bool BeginsIncident(long sequence) =>
@@ -126,11 +132,25 @@ internal sealed class DeletionWindows
         static bool IsMany(IEnumerable<StoredDeletionWindow> windows) => windows.Sum(window => window.Items) > MassDeletion.MinimumItems;
     }
 
-    private static ImmutableList<StoredDeletionWindow> Trim(ImmutableList<StoredDeletionWindow> windows)
+    private static bool HasEndedUnmarked(StoredDeletionWindow window, long unixMilliseconds) => window.MarkedSequence == 0 && !Covers(window, unixMilliseconds);
+
+    /// <summary>Drops the oldest window that has ended unmarked, or else the oldest of the largest group.</summary>
+    /// <remarks>
+    /// A group is the marked or the unmarked windows of one kind of collection. So a cleanup of many folders displaces neither a wipe of contacts, nor a
+    /// window that has only begun to count. An entry without the marker drops the oldest unmarked window, or else the oldest of all, as in every version.
+    /// </remarks>
+    private static ImmutableList<StoredDeletionWindow> Trim(ImmutableList<StoredDeletionWindow> windows, EntryStamp stamp)
     {
         if (windows.Count <= Maximum)
             return windows;
-        var idle = windows.FindIndex(window => window.MarkedSequence == 0);
-        return windows.RemoveAt(Math.Max(idle, 0));
+        if (!stamp.KeepsNewWindows)
+            return windows.RemoveAt(Math.Max(windows.FindIndex(window => window.MarkedSequence == 0), 0));
+
+        var ended = windows.FindIndex(window => HasEndedUnmarked(window, stamp.UnixMilliseconds));
+        if (ended >= 0)
+            return windows.RemoveAt(ended);
+        var groups = windows.Index().GroupBy(one => (one.Item.Key.Kind, IsMarked: one.Item.MarkedSequence > 0));
+        var largest = groups.MaxBy(group => group.Count())!;
+        return windows.RemoveAt(largest.First().Index);
     }
 }

@@ -14,6 +14,7 @@ internal static class EntryTransition
         var stamp = new EntryStamp(entry.Sequence, entry.Time.ToUnixTimeMilliseconds())
         {
             KeepsPhotoRecords = content.Mutations.Any(mutation => mutation.PhotoRecordsKept is not null),
+            KeepsNewWindows = content.Mutations.Any(mutation => mutation.NewWindowsKept is not null),
         };
         foreach (var mutation in content.Mutations)
             state = Apply(Count(state, mutation, entry.Device, stamp), mutation, stamp);
@@ -58,7 +59,7 @@ internal static class EntryTransition
         Mutation.KindOneofCase.UploadsChanged => state with { Uploads = UploadTable.Apply(state.Uploads, mutation.UploadsChanged) },
         Mutation.KindOneofCase.PhotoBackupChanged => PhotoBackupState.Apply(state, mutation.PhotoBackupChanged, stamp),
         Mutation.KindOneofCase.NoticesChanged => state with { Notices = NoticeState.Apply(state.Notices, mutation.NoticesChanged, stamp) },
-        Mutation.KindOneofCase.PhotoRecordsKept => state,
+        Mutation.KindOneofCase.PhotoRecordsKept or Mutation.KindOneofCase.NewWindowsKept => state,
         _ => throw new CorruptReplicasException($"Entry {stamp.Sequence} contains a mutation that this version does not support.") { IsTooNew = true },
     };
 
@@ -80,7 +81,7 @@ internal static class EntryTransition
     // Counts deletions before the mutation removes the items. An operator's deletions are not a device's mistake, and do not count.
     private static SubscriberState Count(SubscriberState state, Mutation mutation, string device, EntryStamp stamp)
     {
-        var key = mutation.ItemDeleted?.Key ?? mutation.CollectionDeleted?.Key;
+        var key = DeletionWindows.KeyOfDeletion(mutation);
         if (key is null || device == DeviceId.Administration.Value || state.FindCollection(key.ToId()) is not { } collection)
             return state;
         var all = Math.Max(collection.Items.Items.Count, mutation.CollectionDeleted?.Items ?? 0);
@@ -129,6 +130,9 @@ internal readonly record struct EntryStamp(long Sequence, long UnixMilliseconds)
 {
     /// <summary>Whether the entry has a <see cref="PhotoRecordsKept"/>.</summary>
     public bool KeepsPhotoRecords { get; init; }
+
+    /// <summary>Whether the entry has a <see cref="NewWindowsKept"/>.</summary>
+    public bool KeepsNewWindows { get; init; }
 }
 
 /// <summary>Applies mutations of items to the state. Pure.</summary>

@@ -23,7 +23,7 @@ internal static class StoredShape
 
     public static StoredSubscriber Check(StoredSubscriber? subscriber) =>
         subscriber is { Epoch.Length: 0 or IdLength, Sequence: >= 0 } && IsTime(subscriber.CreatedUnixMs) && IsTime(subscriber.BornUnixMs)
-            && IsRight(subscriber.Access)
+            && IsRight(subscriber.Access) && IsTime(subscriber.ListingPause?.SinceUnixMs ?? 0)
             && (subscriber.Rollback is not { } rollback || (IsTime(rollback.AtUnixMs) && IsTime(rollback.SinceUnixMs)))
         && subscriber.Grants.All(IsRight) && subscriber.ShareLinks.All(IsRight)
             && subscriber.CalendarLinks.All(link => IsTime(link.MadeUnixMs) && IsTime(link.UsedUnixMs)) && subscriber.Feeds.All(IsRight)

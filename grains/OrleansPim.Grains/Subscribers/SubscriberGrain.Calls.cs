@@ -6,6 +6,7 @@ using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Feeds;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.Scheduling;
 using OrleansPim.Grains.Sync;
 
@@ -74,15 +75,13 @@ internal sealed partial class SubscriberGrain
     public Task<SubscriberHold> AcceptLossAsync(string history, CancellationToken cancellationToken) =>
         _acceptance.RunAsync(salvages: true, history, cancellationToken);
 
-    public async Task<SubscriberHold> ReleaseAsync(CancellationToken cancellationToken)
-    {
-        var lifted = await _acceptance.RunAsync(salvages: false, cancellationToken);
+    public Task<SubscriberHold> ReleaseAsync(CancellationToken cancellationToken) => ReleaseAndDeactivateAsync(_acceptance, cancellationToken);
 
-        // A recovery releases all subscribers, which must not all stay in memory.
-        if (lifted.Reason == HeldReason.Recovering)
-            DeactivateOnIdle();
-        return lifted;
-    }
+    public Task<SubscriberHold> ReleaseAndPauseAsync(CancellationToken cancellationToken) =>
+        ReleaseAndDeactivateAsync(new LossAcceptance(_ledger, _changes) { PausesItems = true }, cancellationToken);
+
+    public Task<bool> ResumeListingsAsync(DateTimeOffset since, DeviceId by, CancellationToken cancellationToken) =>
+        _access.ResumeListingsAsync(since, by, cancellationToken);
 
     public Task<AuthenticationResult> AuthenticateAsync(string password, CancellationToken cancellationToken) =>
         _devices.AuthenticateAsync(password, cancellationToken);

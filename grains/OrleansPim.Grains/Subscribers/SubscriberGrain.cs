@@ -30,7 +30,7 @@ namespace OrleansPim.Grains.Subscribers;
 /// </remarks>
 [Reentrant, PreferLocalPlacement]
 internal sealed partial class SubscriberGrain
-    : Grain, ISubscriberGrain, IUploadGrain, IPhotoBackupGrain, INoticeGrain, ISchedulingGrain, IPausableWriter,
+    : Grain, ISubscriberGrain, IUploadGrain, IPhotoBackupGrain, INoticeGrain, IListingPauseGrain, ISchedulingGrain, IPausableWriter,
         IIncomingGrainCallFilter, IGrainMigrationParticipant, IAsyncDisposable
 {
     /// <summary>How long a deactivation waits for the slowest region.</summary>
@@ -97,6 +97,7 @@ internal sealed partial class SubscriberGrain
         _devices = new AccountDevices(_ledger, _changes, _logins, _access.Failures, _offload, _history, _items.Uploads);
         _syncs = new SyncAnswers(_ledger, holds);
         _ledger.Revocations = holds is null ? null : new HeldRevocations(_ledger, _changes, holds, SignOutDecider.DecideRevocation);
+        _ledger.StoredHolds = holds is null ? null : new StoredHolds(_ledger, holds, silos);
         _wait = new ChangeWait(_ledger, CancellationToken.None);
         if (capacity is not null)
             _ledger.Residency = new Residency(capacity, () => _ledger.Loader.EstimatedMemory + _history.EstimatedMemory, () => Pin, EvictAsync);
@@ -147,10 +148,13 @@ internal sealed partial class SubscriberGrain
         }
         finally
         {
+            // The caller learns of a hold only after it is stored, so no later request is served because this silo has died.
+            if (_ledger is { Hold: not null, StoredHolds: { } holds })
+                await holds.SaveAsync();
             _calls--;
             _ledger.Residency?.Touch();
 
-            // The evidence behind a hold may exist only in this activation.
+            // The register may lack the evidence behind a hold.
             var isProven = _ledger.Hold is { IsProven: true };
             if ((isProven || wasHeld) && GrainContext is not null)
                 DelayDeactivation(isProven ? Hold.KeepAlive : TimeSpan.Zero);
@@ -232,6 +236,15 @@ internal sealed partial class SubscriberGrain
     {
         CallContext.RaisePurpose(CallPurpose.Revocation);
         return await call();
+    }
+
+    // A recovery releases all subscribers, which must not all stay in memory.
+    private async Task<SubscriberHold> ReleaseAndDeactivateAsync(LossAcceptance acceptance, CancellationToken cancellationToken)
+    {
+        var lifted = await acceptance.RunAsync(salvages: false, cancellationToken);
+        if (lifted.Reason == HeldReason.Recovering && GrainContext is not null)
+            DeactivateOnIdle();
+        return lifted;
     }
 
     // For calls that an operator makes for every subscriber: ends the activation afterwards, unless it was already in use or now has a proven hold.

@@ -52,6 +52,8 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
             subscriber.Marks.RecordDeviceAhead(request.Device, request.Since, common);
         }
 
+        if (request is { Epoch: null, Since: 0 })
+            ListingPauses.CheckListing(state, request.Collection);
         var page = Check(state, request, StateReads.Sync(state, FormerEpochs.Translate(state, request)));
 
         // A refusal would make the device delete the items that are not listed, and it may have the last copy of a lost one.
@@ -89,6 +91,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
 
     private SyncPage? Check(SubscriberState state, SyncRequest request, SyncPage? page)
     {
+        ListingPauses.CheckChanges(state, request.Collection);
         subscriber.Checks.ThrowIf("A sync response", ReadCheck.FindFault(state, request, page));
         return page;
     }

@@ -358,6 +358,15 @@ internal sealed class LedgerHead
         return new LedgerHead(next);
     }
 
+    /// <summary>This head with an empty tail, and at the end of the given segments. They must contain the tail's entries, and may contain later ones.</summary>
+    public LedgerHead EndingWith(SegmentIndexReference? index, IReadOnlyList<SegmentReference> segments)
+    {
+        var next = WithHistory(index, segments)._record.Share();
+        next.Tail.Clear();
+        (next.Sequence, next.LastHash) = (segments[^1].LastSequence, segments[^1].LastHash);
+        return new LedgerHead(next);
+    }
+
     /// <summary>The blobs that the head references directly, as opposed to through an index, a snapshot or an entry.</summary>
     public IEnumerable<BlobKey> DirectNames()
     {

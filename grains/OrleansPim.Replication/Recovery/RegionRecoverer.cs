@@ -119,6 +119,11 @@ public sealed class RegionRecoverer
         _regions.IsAfterTotalLoss = isLost;
     }
 
+    /// <summary>Sets <see cref="ClusterConfiguration.IsCreatedWithKeyRing"/> during a full restore, because the lost configuration had it.</summary>
+    /// <exception cref="ReplicationException">It was not set, or the outcome is unknown.</exception>
+    internal Task<ClusterConfiguration> RestoreSchedulingDefaultAsync(CancellationToken cancellationToken) => VersionAfterLoss.ChangeAsync(
+        _regions, _context, static before => before.IsCreatedWithKeyRing ? before : before with { IsCreatedWithKeyRing = true }, cancellationToken);
+
     /// <summary>Records the progress of a full restore. The first call lets silos start.</summary>
     /// <param name="id">The restore.</param>
     /// <param name="servedUnder">

@@ -165,6 +165,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
             SealStage = regions.Seals.Stage,
             IsUpgradeFinalized = regions.IsUpgradeFinalized,
             RequiresReader6 = regions.RequiresReader6,
+            RequiresReader7 = regions.RequiresReader7,
         });
 
     private ClusterConfiguration NewestOf(List<SurvivingStore> stores, List<(AcceptedAt Accepted, ClusterConfiguration Configuration)> configurations)

@@ -21,7 +21,8 @@ public sealed record ClusterConfiguration(
     internal const long FirstId = 1;
 
     // The reader version of this build, followed by the minimum reader version that a configuration requires when it uses each feature.
-    private const uint Reader = 6;
+    private const uint Reader = 7;
+    private const uint ReaderOfWindowMarkers = 7;
     private const uint ReaderOfTermsAndPlans = 6;
     private const uint ReaderOfResizeAndKeyRing = 5;
     private const uint ReaderOfFinalizedUpgrade = 4;
@@ -70,7 +71,10 @@ public sealed record ClusterConfiguration(
     /// <summary>Whether the formats of 0.6.0 may be written. Earlier versions cannot read such a configuration.</summary>
     internal bool RequiresReader6 { get; init; }
 
-    /// <summary>Whether no version before 0.5.0 has ever served the deployment. False after a full restore, because the vault does not tell.</summary>
+    /// <summary>Whether the formats of 0.7.0 may be written. Earlier versions cannot read such a configuration.</summary>
+    internal bool RequiresReader7 { get; init; }
+
+    /// <summary>Whether no version before 0.5.0 has ever served the deployment. A full restore takes it from the vault, if that tells.</summary>
     internal bool IsCreatedWithKeyRing { get; init; }
 
     /// <summary>The part that <see cref="DataKeys"/> needs.</summary>
@@ -161,7 +165,8 @@ public sealed record ClusterConfiguration(
     {
         var message = new ConfigurationMessage
         {
-            MinimumReader = RequiresReader6 ? ReaderOfTermsAndPlans
+            MinimumReader = RequiresReader7 ? ReaderOfWindowMarkers
+                : RequiresReader6 ? ReaderOfTermsAndPlans
                 : KeyRing is not null || Resize is not null || ConfigurationId != FirstId ? ReaderOfResizeAndKeyRing
                 : IsUpgradeFinalized ? ReaderOfFinalizedUpgrade
                 : Recovery is { IsUnderWay: true } || Recoveries.Restore is not null ? ReaderOfRecovery
@@ -219,6 +224,7 @@ public sealed record ClusterConfiguration(
                 SealStage = (SealStage)Math.Min(message.SealStage, (uint)SealStage.Demanded),
                 IsUpgradeFinalized = message.IsUpgradeFinalized,
                 RequiresReader6 = message.MinimumReader >= ReaderOfTermsAndPlans,
+                RequiresReader7 = message.MinimumReader >= ReaderOfWindowMarkers,
                 Withheld = ReadIncarnations(message.Withheld),
                 TotalLossAt = message.TotalLossUnixMs == 0 ? null
                     : DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(message.TotalLossUnixMs, 1, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())),

@@ -8,8 +8,8 @@ namespace OrleansPim.Replication.Regions;
 /// <remarks>This type is thread-safe.</remarks>
 public sealed class RegionSet
 {
-    /// <summary>The newest storage format that this version reads: 3 is compressed, 4 is encrypted, and 5 has what needs reader 6.</summary>
-    internal const uint NewestBlobFormat = 5;
+    /// <summary>The newest storage format that this version reads: 3 is compressed, 4 is encrypted, and 5 and 6 have what needs the readers 6 and 7.</summary>
+    internal const uint NewestBlobFormat = 6;
 
     /// <summary>The <see cref="NewestBlobFormat"/> of version 0.5.0.</summary>
     internal const uint EncryptedBlobFormat = 4;
@@ -24,6 +24,7 @@ public sealed class RegionSet
     private long _outranking;
     private volatile bool _isUpgradeFinalized;
     private volatile bool _requiresReader6;
+    private volatile bool _requiresReader7;
     private volatile bool _isAfterTotalLoss;
     private volatile Recoveries _recoveries = new(Latest: null);
 
@@ -89,6 +90,13 @@ public sealed class RegionSet
     {
         get => _requiresReader6;
         set => _requiresReader6 = value;
+    }
+
+    /// <summary>The same as <see cref="RequiresReader6"/>, for 0.7.0.</summary>
+    internal bool RequiresReader7
+    {
+        get => _requiresReader7;
+        set => _requiresReader7 = value;
     }
 
     /// <summary>Whether the configuration has a <see cref="ClusterConfiguration.TotalLossAt"/>. It is set before any store gets a vote.</summary>

@@ -246,8 +246,11 @@ public sealed class RegionSupervisor
     /// <exception cref="ReplicationException">The outcome is unknown: call it again.</exception>
     internal async Task FinalizeUpgradeAsync(CancellationToken cancellationToken)
     {
-        await ChangeAsync(before => before.RequiresReader6 ? before : before with { IsUpgradeFinalized = true, RequiresReader6 = true }, cancellationToken);
-        (_regions.IsUpgradeFinalized, _regions.RequiresReader6) = (true, true);
+        await ChangeAsync(Finalize, cancellationToken);
+        (_regions.IsUpgradeFinalized, _regions.RequiresReader6, _regions.RequiresReader7) = (true, true, true);
+
+        static ClusterConfiguration Finalize(ClusterConfiguration before) =>
+            before.RequiresReader7 ? before : before with { IsUpgradeFinalized = true, RequiresReader6 = true, RequiresReader7 = true };
     }
 
     /// <summary>Has the regions encrypted as soon as they are sealed, permanently. The caller has checked that no process older than 0.5.0 runs.</summary>
@@ -319,6 +322,7 @@ public sealed class RegionSupervisor
             return;
         _regions.IsUpgradeFinalized = configuration.IsUpgradeFinalized;
         _regions.RequiresReader6 |= configuration.RequiresReader6;
+        _regions.RequiresReader7 |= configuration.RequiresReader7;
         foreach (var region in _regions.Regions)
             region.LacksContent = configuration.LacksContent(region.Name);
         _regions.IsAfterTotalLoss = configuration.TotalLossAt is not null;

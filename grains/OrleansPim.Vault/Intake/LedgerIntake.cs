@@ -49,7 +49,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         var isContinued = await AgreesWithFarthestAsync(head, cancellationToken)
             && ((head.Chain == known.Tip && !await IsMissedAsync(head, cancellationToken))
                 || ((known.IsEnded || head.Sequence > known.Tip.Sequence) && await TryContinueAsync(head, cancellationToken)));
-        if (!isContinued)
+        if (!isContinued && !AwaitsCatchUp(head))
             await TakeForkAsync(head, cancellationToken);
         if (isThorough)
             await TakeNamedContentAsync(head, cancellationToken);
@@ -67,6 +67,11 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         var value = await register.ReadAsync(cancellationToken) ?? throw new CorruptReplicasException($"No region has ledger {known.Subscriber}.");
         await TakeWholeAsync(LedgerHead.Read(known.Subscriber, value.Payload), reason, cancellationToken);
     }
+
+    // A recovery may still continue this ledger from the vault, and a stored fork would then keep its packs from being pruned.
+    private bool AwaitsCatchUp(LedgerHead head) => settings.Regions.Recovery is { IsFromVault: false } recovery
+        && head.Sequence < known.Tip.Sequence
+        && (head.Tail is not [.., var newest] || Entry.Read(newest).Time < recovery.Since);
 
     // A restore replays entries beyond the tip too. If the ledger lacks them, continuing from the tip would mix two histories.
     private async Task<bool> AgreesWithFarthestAsync(LedgerHead head, CancellationToken cancellationToken)

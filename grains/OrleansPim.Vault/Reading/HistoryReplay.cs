@@ -27,6 +27,9 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
     /// <summary>The state of the history's base, from which the replay continues unless a later piece has a newer state.</summary>
     public BaseImage? Start { get; init; }
 
+    /// <summary>A state from the regions that takes the place of <see cref="Start"/>. The caller has checked that the history continues it.</summary>
+    public LedgerMemory<SubscriberState>? Known { get; init; }
+
     /// <summary>Whether entries are applied. Otherwise only their chain is checked, and <see cref="State"/> means nothing.</summary>
     public bool Applies { get; init; } = true;
 
@@ -91,9 +94,10 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
     // Starts from the newest readable state up to the restore point, which replaces all earlier entries.
     private async Task BeginAsync(CancellationToken cancellationToken)
     {
-        if (Start is { } start)
-            (State, Chain, Past, LastCommonTime) = (start.Memory.State, start.Memory.Chain, start.Memory.State, start.Time);
-        for (var index = _pieces.Count - 1; index >= 0 && (Start is null || _pieces[index].Piece.First > Start.Memory.Chain.Sequence); index--)
+        var start = Start?.Memory ?? Known;
+        if (start is not null)
+            (State, Chain, Past, LastCommonTime) = (start.State, start.Chain, start.State, Start?.Time);
+        for (var index = _pieces.Count - 1; index >= 0 && (start is null || _pieces[index].Piece.First > start.Chain.Sequence); index--)
         {
             var piece = _pieces[index].Piece;
             if (piece is not { Kind: PieceKind.State or PieceKind.Accepted, LastHash: { } hash, LastTime: { } time } || !moment.Includes(piece.Last, time)

@@ -68,6 +68,18 @@ internal sealed class HistoryWriter(LedgerBlobs blobs, LedgerSettings settings)
         return (await WithSnapshotAsync(head, state, attempt.StartedAt, cancellationToken), state);
     }
 
+    /// <summary>Returns a head that continues another with later entries. The writer must have no entries yet.</summary>
+    public async Task<LedgerHead> ExtendAsync(LedgerHead head, IReadOnlyList<Entry> entries, CancellationToken cancellationToken)
+    {
+        var length = entries.Sum(entry => (long)entry.Bytes.Length + LedgerHead.EntryOverhead);
+        if (head.TailLength + length <= settings.Options.TailSoftLimit && length <= head.CalculateRoom())
+            return head.With(entries, settings.WriterRelease);
+        await AddAsync([.. head.Tail.Select(Entry.Read), .. entries], cancellationToken);
+        SegmentReference[] segments = [.. head.Segments, .. await FlushAsync(cancellationToken)];
+        var index = await IndexAsync(head.Index, segments.SkipLast(DirectSegments), cancellationToken);
+        return head.EndingWith(index, [.. segments.TakeLast(DirectSegments)]);
+    }
+
     /// <summary>Writes the remaining entries. Returns the newest segments for the head, and an index of all older ones.</summary>
     public async Task<(SegmentIndexReference? Index, SegmentReference[] Newest)> CloseAsync(SegmentReference[] before, CancellationToken cancellationToken)
     {

@@ -11,6 +11,9 @@ internal sealed record RestoreAttempt(Guid Id, DateTimeOffset StartedAt)
 {
     private const int IdLength = 16;
 
+    /// <summary>Whether this process pauses the listings of contacts and calendars even for subscribers with no known gap.</summary>
+    public bool PausesListings { get; init; }
+
     /// <summary>Derives an id that is unique to this restore, and the same whenever the restore is resumed.</summary>
     /// <param name="purpose">Distinguishes the ids of one ledger.</param>
     /// <param name="ledger">The subscriber's ledger.</param>

@@ -1,5 +1,6 @@
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
@@ -40,19 +41,8 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
     public async Task<string?> RunAsync(VaultHistory history, CancellationToken cancellationToken)
     {
         var (blobs, replay) = (settings.NewBlobs(history.Subscriber), new HistoryReplay(packs, history, NewNewborn(history.Subscriber)));
-        var writer = new HistoryWriter(blobs, settings);
-        await foreach (var run in replay.ReadAsync(cancellationToken))
-            await writer.AddAsync(run, cancellationToken);
-
-        var (head, state) = replay switch
-        {
-            // A history with a gap cannot be verified, so the ledger starts from a snapshot of the remaining state.
-            { Lost.Count: > 0 } => await new HistoryWriter(blobs, settings)
-                .CompleteAsync(new LedgerMemory<SubscriberState>(replay.State, replay.Chain), replay.State, attempt, cancellationToken),
-            { Beginning: { } beginning } => await writer.CompleteAsync(beginning, replay.State, attempt, cancellationToken),
-            _ => (await writer.CompleteAsync(replay.State, attempt, cancellationToken), replay.State),
-        };
-        var epoch = BeginEpoch(history.Subscriber, replay, head.Chain);
+        var (head, state) = await WriteHistoryAsync(blobs, replay, cancellationToken);
+        var epoch = BeginEpoch(history, replay, head.Chain);
         head = Summarize(head.With([epoch], settings.WriterRelease), state.Apply(epoch));
         await CommitAsync(history, replay.State, head, Task.WhenAll(Idle(blobs), CopyBodiesAsync(history, replay.State, cancellationToken)), cancellationToken);
         return replay.Lost.Count > 0 ? $"changes {string.Join(", ", replay.Lost)}" : null;
@@ -78,7 +68,7 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
         if ((await CopyBodiesAsync(history, replay.State, cancellationToken)).Count > 0)
             return false;
 
-        var (epoch, snapshot) = (BeginEpoch(id, replay, replay.Chain), new RestoredSnapshot(image.Reference, image.Blobs));
+        var (epoch, snapshot) = (BeginEpoch(history, replay, replay.Chain), new RestoredSnapshot(image.Reference, image.Blobs));
         LedgerHead head;
         if (writer.Unwritten is { } later && later.Append(epoch).Sum(entry => entry.Bytes.Length + LedgerHead.EntryOverhead) <= MaximumTailLength)
         {
@@ -97,6 +87,38 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
 
         await CommitAsync(history, replay.State, Summarize(head, replay.State.Apply(epoch)), Idle(blobs), cancellationToken);
         return true;
+    }
+
+    /// <summary>Writes the blobs of a history, and returns its head for a recovery, which commits it and leaves the subscriber on hold.</summary>
+    /// <remarks>A complete history keeps its epoch, so the high-water marks still show whether later changes are lost.</remarks>
+    /// <param name="history">All pieces of the subscriber.</param>
+    /// <param name="replay">A replay of them that has not begun.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    public async Task<(LedgerHead Head, SubscriberState State)> PrepareAsync(VaultHistory history, HistoryReplay replay, CancellationToken cancellationToken)
+    {
+        var blobs = settings.NewBlobs(history.Subscriber);
+        var (head, state) = await WriteHistoryAsync(blobs, replay, cancellationToken);
+        await Idle(blobs);
+        if (replay.Lost.Count == 0 && head.Chain == replay.Chain)
+            return (head, state);
+        var epoch = BeginEpoch(history, replay, head.Chain, liftsHold: false);
+        return (head.With([epoch], settings.WriterRelease), state.Apply(epoch));
+    }
+
+    private async Task<(LedgerHead Head, SubscriberState State)> WriteHistoryAsync(LedgerBlobs blobs, HistoryReplay replay, CancellationToken cancellationToken)
+    {
+        var writer = new HistoryWriter(blobs, settings);
+        await foreach (var run in replay.ReadAsync(cancellationToken))
+            await writer.AddAsync(run, cancellationToken);
+
+        return replay switch
+        {
+            // A history with a gap cannot be verified, so the ledger starts from a snapshot of the remaining state.
+            { Lost.Count: > 0 } => await new HistoryWriter(blobs, settings)
+                .CompleteAsync(new LedgerMemory<SubscriberState>(replay.State, replay.Chain), replay.State, attempt, cancellationToken),
+            { Beginning: { } beginning } => await writer.CompleteAsync(beginning, replay.State, attempt, cancellationToken),
+            _ => (await writer.CompleteAsync(replay.State, attempt, cancellationToken), replay.State),
+        };
     }
 
     private static int CountMissing(VaultHistory history, SubscriberState state) => state.Chunks().Distinct().Count(chunk => !history.Content.ContainsKey(chunk));
@@ -120,7 +142,8 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
         return LedgerHead.After(id, index: null, [PendingHistory.Placeholder(reference)]).With(reference).With(tail, settings.WriterRelease);
     }
 
-    private LedgerHead Summarize(LedgerHead head, SubscriberState state) =>
+    /// <summary>Adds the summary and the digest of the head's state.</summary>
+    public LedgerHead Summarize(LedgerHead head, SubscriberState state) =>
         head.With([], settings.WriterRelease, state.Summarize(LedgerHead.SummaryRoomOf(head.CalculateRoom(), settings.Regions)), state.Digest);
 
     private async Task CommitAsync(VaultHistory history, SubscriberState state, LedgerHead head, Task writes, CancellationToken cancellationToken)
@@ -174,8 +197,11 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
         }
     }
 
-    private Entry BeginEpoch(LedgerId id, HistoryReplay replay, EntryChain after)
+    private Entry BeginEpoch(VaultHistory history, HistoryReplay replay, EntryChain after, bool liftsHold = true)
     {
+        var id = history.Subscriber;
+        var hasKnownGap = replay.Lost.Count > 0 || history.ForkTip is not null;
+        var paused = hasKnownGap ? ListingPauses.KnownGap : ListingPauses.OfPossibleGap(attempt.PausesListings);
         var (state, common) = (replay.State, Math.Min(replay.LastCommon, replay.State.Sequence));
 
         // A recovery that began during a full restore may follow the loss of a ledger that was restored and served before. So this ledger gets another
@@ -184,13 +210,14 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
         var isDisplaced = recoveries.Displaced?.Id == attempt.Id;
         var epoch = attempt.IdFor(isDisplaced ? $"epoch/{recoveries.Latest!.Id:N}" : "epoch", id);
         var released = recoveries.Restore is { } restore && restore.Id == attempt.Id ? restore : recoveries.Holding;
-        var decision = LossDecider.Decide(state, state.Sequence, witnessed: null, epoch, released, attempt.StartedAt, common, replay.LastCommonTime);
+        var decision = LossDecider.Decide(
+            state, state.Sequence, witnessed: null, epoch, liftsHold ? released : null, attempt.StartedAt, paused, common, replay.LastCommonTime);
         var draft = new EntryDraft(attempt.StartedAt, DeviceId.Administration.Value, attempt.IdFor("entry", id), decision.Content!.Value);
         return Entry.Create(draft, after.Sequence + 1, after.Hash, settings.WriterRelease);
     }
 
-    // The initial state if even the first entry is lost. It has the default collections, so that later entries can be applied.
-    private SubscriberState NewNewborn(LedgerId id)
+    /// <summary>The initial state if even the first entry is lost. It has the default collections, so that later entries can be applied.</summary>
+    public SubscriberState NewNewborn(LedgerId id)
     {
         var content = new EntryContent();
         content.Mutations.AddRange(DeviceDecider.Found(attempt.IdFor("newborn", id), recovery: null));

@@ -42,7 +42,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         var forks = await ForkSearch.RunAsync(_packs, history, cancellationToken);
         if (request.OnlyMissing)
             forks = await VaultFork.ExceptLiveAsync(subscriber.Settings, history.Subscriber, forks, cancellationToken);
-        var (to, result) = await RunAsync(history, request.Moment, request.OnlyMissing, request.IsDryRun, cancellationToken);
+        var (to, result) = await RestoreAsync(history, request, cancellationToken);
         var leftOut = VaultFork.Describe(history.Subscriber, forks) is { } changes ? $"This restore leaves out {changes}." : null;
         return new VaultRestoreOutcome(to, result, leftOut);
     }
@@ -57,12 +57,16 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
     /// <exception cref="InvalidException">The vault has no backup of the subscriber, or no complete state at the restore point.</exception>
     /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
     /// <exception cref="VaultUnavailableException">The vault cannot be read.</exception>
-    public async Task<(long To, RestoreResult Result)> RunAsync(
-        VaultHistory history, HistoryMoment moment, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken)
+    public Task<(long To, RestoreResult Result)> RunAsync(
+        VaultHistory history, HistoryMoment moment, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken) =>
+        RestoreAsync(history, new VaultRestoreRequest(moment, onlyMissing, isDryRun, FromFork: false), cancellationToken);
+
+    private async Task<(long To, RestoreResult Result)> RestoreAsync(VaultHistory history, VaultRestoreRequest request, CancellationToken cancellationToken)
     {
+        var (moment, onlyMissing, isDryRun, _) = request;
         if (!history.HasData)
             throw new InvalidException(InvalidReason.UnknownSubscriber, $"The vault {vault.Place} has no backup of the subscriber.");
-        var past = await FindAsync(history, moment, cancellationToken);
+        var past = await FindAsync(history, moment, onlyMissing, cancellationToken);
         if (!isDryRun)
             await RepairAsync(history, cancellationToken);
         var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(ReadConsistency.Linearizable, cancellationToken);
@@ -72,7 +76,12 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
             return (past.Sequence, new RestoreResult(sequence, sequence, Restored: 0, Removed: 0));
         HistoryRestore.RefuseDeleted(past);
         var state = subscriber.StateOf(ledger);
-        var scope = new RestoreScope(null, Overwrites: !onlyMissing, Removes: !onlyMissing) { LastSeen = onlyMissing ? long.MaxValue : state.Sequence };
+        var scope = new RestoreScope(null, Overwrites: !onlyMissing, Removes: !onlyMissing)
+        {
+            LastSeen = onlyMissing ? long.MaxValue : state.Sequence,
+            KeepsNewerPhotos = request.KeepsNewerPhotos,
+            PausesForPhotos = true,
+        };
         if (isDryRun)
             return (past.Sequence, await RestoreDryRun.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken));
 
@@ -81,20 +90,30 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         foreach (var chunk in past.Collections.Values.SelectMany(SubscriberState.ChunksOf).Except(state.Chunks()).Where(history.Content.ContainsKey))
             await chunks.WriteAsync(await _packs.ReadChunkAsync(history, history.Content[chunk], cancellationToken), condemnationsSeen, cancellationToken);
         var restoration = new HistoryRestore(subscriber, new SubscriberChanges(subscriber), chunks);
-        var identity = RestoreIdentity.OfWords("vault", past.Sequence, onlyMissing);
+        scope = await restoration.LeaveOutExpiredAsync(state, past, scope, condemnationsSeen, cancellationToken);
+        var identity = RestoreIdentity.OfWords(request.KeepsNewerPhotos ? "vault, keeping photos" : "vault", past.Sequence, onlyMissing);
         return (past.Sequence, await restoration.BringBackAsync(ledger, past, scope, condemnationsSeen, identity, cancellationToken));
     }
 
-    private async Task<SubscriberState> FindAsync(VaultHistory history, HistoryMoment moment, CancellationToken cancellationToken)
+    private async Task<HistoryReplay> ReplayAsync(VaultHistory history, HistoryMoment moment, bool skipsSpareStates, CancellationToken cancellationToken)
     {
-        (history, moment) = await RestorePoint.FindAsync(_packs, history, moment, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
-        var replay = new HistoryReplay(_packs, history, SubscriberState.Empty, moment);
+        var replay = new HistoryReplay(_packs, history, SubscriberState.Empty, moment) { SkipsSpareStates = skipsSpareStates };
         await foreach (var _ in replay.ReadAsync(cancellationToken))
         {
             if (replay.Chain.Sequence >= moment.Sequence)
                 break;
         }
 
+        return replay;
+    }
+
+    // After a restore with a gap, the backup stores a state that lacks the gap's items. If the pack was put back, only the entries have them.
+    private async Task<SubscriberState> FindAsync(VaultHistory history, HistoryMoment moment, bool prefersEntries, CancellationToken cancellationToken)
+    {
+        (history, moment) = await RestorePoint.FindAsync(_packs, history, moment, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
+        var replay = await ReplayAsync(history, moment, prefersEntries, cancellationToken);
+        if (prefersEntries && (replay.Past is null || replay.Lost.Count > 0))
+            replay = await ReplayAsync(history, moment, skipsSpareStates: false, cancellationToken);
         if (replay.Past is not { } past)
             throw new InvalidException(InvalidReason.Limit, $"The vault {vault.Place} has no backup of the subscriber from that far back.");
         return past.Sequence <= replay.LastCommon ? past : throw new InvalidException(
@@ -113,7 +132,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         {
             await VersionAfterLoss.ChooseAsync(settings, cancellationToken);
             var attempt = new RestoreAttempt(settings.Ids.NextId(), settings.Time.GetUtcNow());
-            await new SubscriberWriteBack(settings, _packs, attempt).RunAsync(history, cancellationToken);
+            await new SubscriberWriteBack(settings, _packs, attempt with { PausesListings = true }).RunAsync(history, cancellationToken);
         }
 
         var repair = new SubscriberRepair(settings, _packs);
@@ -127,7 +146,11 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
 /// <param name="OnlyMissing">Whether only missing items are restored.</param>
 /// <param name="IsDryRun">Whether the result is only computed.</param>
 /// <param name="FromFork">Whether the items of the subscriber's forks are restored, instead of the valid history.</param>
-internal sealed record VaultRestoreRequest(HistoryMoment Moment, bool OnlyMissing, bool IsDryRun, bool FromFork);
+internal sealed record VaultRestoreRequest(HistoryMoment Moment, bool OnlyMissing, bool IsDryRun, bool FromFork)
+{
+    /// <inheritdoc cref="RestoreRequest.KeepsNewerPhotos"/>
+    public bool KeepsNewerPhotos { get; init; }
+}
 
 /// <summary>The result of one subscriber's restore.</summary>
 /// <param name="To">The sequence of the restored state.</param>

@@ -29,6 +29,7 @@ internal static class RecoveryEndpoints
         // JSON can set the list to null.
         var named = request.Subscribers ?? [];
         var description = named.Count == 0 ? "release everybody who is held and accept all losses" : "release the held and accept their losses";
+        description += request.PauseListings ? ", and pause their listings" : string.Empty;
         return admin.RunAsync(new ActionKind(description, AuditRule.LogAndNotify, ApprovalRule.Always), named, isDryRun: !request.Release, async () =>
             TypedResults.Ok(await round.RunAsync(request, cancellationToken)));
     }

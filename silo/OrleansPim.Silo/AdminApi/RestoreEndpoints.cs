@@ -47,10 +47,16 @@ internal static class RestoreEndpoints
             var result = await subscriber.History.UndoMassDeletionAsync(deletions, new RequestId(ids.NextId()), DeviceId.Administration, cancellationToken);
             var (before, last) = result.Span is { } span ? (span.First - 1, span.Last) : (info.Sequence, info.Sequence);
             var restored = result.Counts.Where(count => count.Kind != ItemKind.Collection).Sum(count => count.Count);
-            return TypedResults.Ok(new RestoreReport(id, deletions.Min(deletion => deletion.Before), before, last, restored, Removed: 0));
+            var to = deletions.Min(deletion => deletion.Before);
+            return TypedResults.Ok(new RestoreReport(id, to, before, last, restored, Removed: 0) { Expired = result.Expired });
         });
 
     /// <summary>Builds the report of a restore to the given sequence.</summary>
     public static RestoreReport ToReport(string id, long to, RestoreResult result) =>
-        new(id, to, result.Before, result.Sequence, result.Restored, result.Removed) { Repeated = result.IsRepeated };
+        new(id, to, result.Before, result.Sequence, result.Restored, result.Removed)
+        {
+            Repeated = result.IsRepeated,
+            RemovedPhotos = result.RemovedPhotos,
+            Expired = result.Expired,
+        };
 }

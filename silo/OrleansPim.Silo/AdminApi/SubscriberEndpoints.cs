@@ -75,7 +75,11 @@ internal static class SubscriberEndpoints
         });
 
     /// <summary>Describes the loss that was accepted when a hold was lifted.</summary>
-    public static AcceptedLoss ToReport(string id, SubscriberHold hold) => new(id, hold.Sequence, hold.Witnessed, hold.MayBeMissing) { Detail = hold.Detail };
+    public static AcceptedLoss ToReport(string id, SubscriberHold hold) => new(id, hold.Sequence, hold.Witnessed, hold.MayBeMissing)
+    {
+        Detail = hold.Detail,
+        PausesListings = hold.Reason != HeldReason.TotalLoss,
+    };
 
     private static Task<IResult> AddDeviceAsync(string id, string device, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(AccountActions.AddDevice(device), [id], async () =>

@@ -4,7 +4,6 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Silo.Security.Actions;
-using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.StatusPage;
 using OrleansPim.Silo.Subscribers;
@@ -72,7 +71,7 @@ internal static class VaultEndpoints
 
     private static ProblemHttpResult NameDirect(string id) => TypedResults.Problem(
         $"In a cluster, silos cannot read the vault and the vault process cannot write to the regions. Set both Pim__Vault__... and Pim__Regions__... "
-        + $"in the environment, then run this with the same --to, --only-missing and --dry-run as before: pim vault restore {id} --direct",
+        + $"in the environment, then run this with the same options as before: pim vault restore {id} --direct",
         statusCode: StatusCodes.Status412PreconditionFailed);
 
     // The proposed key is not stored until the operator confirms having written it down.
@@ -109,33 +108,29 @@ internal static class VaultEndpoints
     private static ActionKind Lock(VaultLock vault, AuditRule audit) =>
         new("lock the keys and secrets in the vault with another recovery key", audit, vault.CanChange ? ApprovalRule.Always : ApprovalRule.Never);
 
-    private static ActionKind Restore(string? to, bool? onlyMissing, bool fromFork) =>
-        AccountActions.Restore with { Description = OrderedMoment.DescribeVaultRestore(to, onlyMissing == true, fromFork) };
-
     private static ActionKind AcceptForks(string reason) => new($"let the vault go on from what the regions have: {reason}", Approval: ApprovalRule.Always);
 
     private static Task<IResult> RestoreAsync(
-        string id, string? to, bool? onlyMissing, bool? dryRun, TimeProvider time, IGrainFactory grains, AdminRequest admin,
-        CancellationToken cancellationToken) =>
-        admin.RunAsync(Restore(to, onlyMissing, fromFork: false), [id], isDryRun: dryRun == true, async () => TypedResults.Ok(await RestoreOneAsync(
-            grains, id, new VaultRestoreRequest(OrderedMoment.Read(to, time), onlyMissing == true, dryRun == true, FromFork: false), cancellationToken)));
+        string id, [AsParameters] VaultRestoreQuery query, IGrainFactory grains, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(query.ToKind(fromFork: false), [id], isDryRun: query.DryRun == true, async () =>
+            TypedResults.Ok(await RestoreOneAsync(grains, id, query.ToRequest(fromFork: false), cancellationToken)));
 
     private static Task<IResult> RestoreManyAsync(
-        [FromBody] string[] ids, string? to, bool? onlyMissing, bool? dryRun, SubscriberRound round, TimeProvider time, IGrainFactory grains,
-        VaultCatalog vault, AdminRequest admin, CancellationToken cancellationToken) =>
-        RestoreListAsync(ids, to, onlyMissing, dryRun, fromFork: false, round, time, grains, vault, admin, cancellationToken);
+        [FromBody] string[] ids, [AsParameters] VaultRestoreQuery query, SubscriberRound round, IGrainFactory grains, VaultCatalog vault, AdminRequest admin,
+        CancellationToken cancellationToken) =>
+        RestoreListAsync(ids, query, fromFork: false, round, grains, vault, admin, cancellationToken);
 
     private static Task<IResult> RestoreForksAsync(
-        [FromBody] string[] ids, string? to, bool? onlyMissing, bool? dryRun, SubscriberRound round, TimeProvider time, IGrainFactory grains,
-        VaultCatalog vault, AdminRequest admin, CancellationToken cancellationToken) =>
-        RestoreListAsync(ids, to, onlyMissing, dryRun, fromFork: true, round, time, grains, vault, admin, cancellationToken);
+        [FromBody] string[] ids, [AsParameters] VaultRestoreQuery query, SubscriberRound round, IGrainFactory grains, VaultCatalog vault, AdminRequest admin,
+        CancellationToken cancellationToken) =>
+        RestoreListAsync(ids, query, fromFork: true, round, grains, vault, admin, cancellationToken);
 
     private static Task<IResult> RestoreListAsync(
-        string[] ids, string? to, bool? onlyMissing, bool? dryRun, bool fromFork, SubscriberRound round, TimeProvider time, IGrainFactory grains,
-        VaultCatalog vault, AdminRequest admin, CancellationToken cancellationToken) =>
-        admin.RunAsync(Restore(to, onlyMissing, fromFork), ids, isDryRun: dryRun == true, async () =>
+        string[] ids, VaultRestoreQuery query, bool fromFork, SubscriberRound round, IGrainFactory grains, VaultCatalog vault, AdminRequest admin,
+        CancellationToken cancellationToken) =>
+        admin.RunAsync(query.ToKind(fromFork), ids, isDryRun: query.DryRun == true, async () =>
         {
-            var request = new VaultRestoreRequest(OrderedMoment.Read(to, time), onlyMissing == true, dryRun == true, fromFork);
+            var request = query.ToRequest(fromFork);
             try
             {
                 await vault.PrepareAsync(ids, cancellationToken);
@@ -158,7 +153,9 @@ internal static class VaultEndpoints
     private static async Task<RestoreReport> RestoreOneAsync(IGrainFactory grains, string id, VaultRestoreRequest request, CancellationToken cancellationToken)
     {
         var (last, result, leftOut) = await grains.GetGrain<IVaultRestoreGrain>(SubscriberId.Parse(id).Value)
-            .RestoreAsync(request.Moment.Sequence, request.Moment.Time, request.OnlyMissing, request.IsDryRun, request.FromFork, cancellationToken);
+            .RestoreAsync(
+                request.Moment.Sequence, request.Moment.Time, request.OnlyMissing, request.IsDryRun, request.FromFork, request.KeepsNewerPhotos,
+                cancellationToken);
         return RestoreEndpoints.ToReport(id, last, result) with { LeftOut = leftOut };
     }
 

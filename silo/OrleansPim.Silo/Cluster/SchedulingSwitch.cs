@@ -32,7 +32,7 @@ internal sealed class SchedulingSwitch(RegionSupervisor supervisor, IOptions<Sch
             false => $"Scheduling is off, because {Setting} is false.",
             true => $"Scheduling is off although {Setting} is true, because the upgrade is not finalized. Run pim upgrade finalize.",
             null when configuration.KeyRing is null => $"Scheduling is off. To turn it on, finalize the upgrade and set {Setting} to true.",
-            null => $"Scheduling is off, which is the default after an upgrade or a full restore. To turn it on, set {Setting} to true.",
+            null => $"Scheduling is off, which is the default after an upgrade, or a restore of an older backup. To turn it on, set {Setting} to true.",
         });
 
     private static bool IsOn(SchedulingOptions options, ClusterConfiguration? configuration) =>

@@ -35,7 +35,7 @@ internal sealed partial class UpgradeWatch(
         : IsFinalized ? new UpgradeReport(Finalized: true, [])
         : new UpgradeReport(Finalized: false, _obstacles);
 
-    private bool IsFinalized => regions.RequiresReader6 && supervisor.Configuration?.KeyRing is not null;
+    private bool IsFinalized => regions.RequiresReader7 && supervisor.Configuration?.KeyRing is not null;
 
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -106,7 +106,7 @@ internal sealed partial class UpgradeWatch(
             _ => null,
         };
 
-    [LoggerMessage(5575, LogLevel.Information, "The upgrade is finalized: versions before 0.6.0 can no longer use these regions.")]
+    [LoggerMessage(5575, LogLevel.Information, "The upgrade is finalized: versions before 0.7.0 can no longer use these regions.")]
     private partial void LogFinalized();
 
     [LoggerMessage(5576, LogLevel.Debug, "The check for processes of older versions failed: {Reason}")]

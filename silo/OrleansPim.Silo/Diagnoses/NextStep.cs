@@ -8,6 +8,9 @@ namespace OrleansPim.Silo.Diagnoses;
 /// <remarks>Pure. Except for the last source of a running rebuild, it advises replacing a store only if the others form a complete quorum.</remarks>
 internal static class NextStep
 {
+    /// <summary>How the step for an interrupted rebuild begins.</summary>
+    public const string FixRebuild = "If the reported error lasts, fix it";
+
     /// <summary>Returns the next step; empty for a healthy region.</summary>
     /// <param name="kind">The region's diagnosis.</param>
     /// <param name="region">The region's measurements.</param>
@@ -54,7 +57,7 @@ internal static class NextStep
                 $"Check the storage behind region {name}'s {place} for load, locks or failures; the region catches up automatically once it accepts writes.",
             DiagnosisKind.Behind => $"Wait: region {name}'s {place} is catching up automatically; do not take another region down until it is done.",
             DiagnosisKind.Rebuilding when region.Reason.Contains(RebuildQueue.Interrupted, StringComparison.Ordinal) =>
-                $"If the reported error lasts, fix it: the rebuild of region {name}'s {place} then resumes. Do not take another region down until it is done.",
+                $"{FixRebuild}: the rebuild of region {name}'s {place} then resumes. Do not take another region down until it is done.",
             DiagnosisKind.Rebuilding =>
                 $"Wait: region {name}'s {place} is being rebuilt from the other regions; do not take another region down until it is done.",
             DiagnosisKind.Unreachable =>

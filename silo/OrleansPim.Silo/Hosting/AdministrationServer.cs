@@ -211,6 +211,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         administration.MapAccounts();
         administration.MapSubscriberLists();
         administration.MapResync();
+        administration.MapResumeListings();
         administration.MapRegions();
         administration.MapImpact();
         administration.MapReleases();

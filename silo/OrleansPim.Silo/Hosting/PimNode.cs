@@ -122,9 +122,12 @@ internal sealed class PimNode : IAsyncDisposable
         if (Services.GetRequiredService<JobPacing>().Regions is not { } pacing)
             return Services.GetRequiredService<DirectRestoreRun>().RunAsync(_console, cancellationToken);
         return new BusyReport(Services.GetRequiredService<IVaultStore>(), pacing, Services.GetRequiredService<TimeProvider>()).RunAsync(
-            console => options.Repair
-                ? Services.GetRequiredService<RepairRun>().RunAsync(console, cancellationToken)
-                : Services.GetRequiredService<RestoreAllRun>().RunAsync(console, cancellationToken),
+            console => options switch
+            {
+                { Recover: true } => Services.GetRequiredService<RecoveryRun>().RunAsync(console, cancellationToken),
+                { Repair: true } => Services.GetRequiredService<RepairRun>().RunAsync(console, cancellationToken),
+                _ => Services.GetRequiredService<RestoreAllRun>().RunAsync(console, cancellationToken),
+            },
             _console);
     }
 

@@ -82,14 +82,13 @@ internal sealed partial class RegionStart(
         if (supervisor.SettingsFault is not null)
             throw await doctor.RefuseAsync("Pim:Regions does not list the deployment's regions.", NodeExitCode.WrongSetting, cancellationToken);
         recordKey.Keep();
-        List<string> places = [.. options.Value.Regions.Select(region => $"{ListedRegion.Of(region)}")];
         if (memory is null)
-            file.Write(new NodeMemory(NodeMemory.CurrentFormat, names, time.GetUtcNow()) { Places = places });
-        else if (!places.SequenceEqual(memory.Places ?? []))
-            RecordPlaces(memory with { Places = places });
+            file.Write(new NodeMemory(NodeMemory.CurrentFormat, names, time.GetUtcNow()).WithPlaces(options.Value));
+        else if (memory.WithPlaces(options.Value) is var current && !ReferenceEquals(current, memory))
+            RecordPlaces(current);
     }
 
-    // Only the doctor reads the places, so a full disk must not keep the node from serving.
+    // Serving needs no recorded places, so a full disk must not keep the node from serving.
     private void RecordPlaces(NodeMemory memory)
     {
         try

@@ -5,6 +5,7 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Stores.Azure;
 using OrleansPim.Stores.Cloud;
@@ -83,8 +84,10 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
         {
             { Azure: { } azure } => new AzureRegionStore(azure) { MayReplaceDeleted = mayReplaceDeleted },
             { S3: { } s3 } => new S3RegionStore(s3) { MayReplaceDeleted = mayReplaceDeleted },
-            _ => new SqliteRegionStore(new SqliteRegionStoreOptions { Folder = node.PathOf(region) }, ids, logger),
+            _ => new SqliteRegionStore(DescribeFolder(), ids, logger),
         };
+
+        SqliteRegionStoreOptions DescribeFolder() => new() { Folder = node.PathOf(region), FindObstacle = () => RegionVolumes.FindObstacle(node, region) };
     }
 
     /// <summary>Closes the stores; nothing may use them any more.</summary>

@@ -7,13 +7,14 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Regions;
 
-/// <summary>Decides whether this process waits for busy regions. A full restore and a repair do; a process that serves phones must not.</summary>
+/// <summary>Decides whether this process waits for busy regions. A full restore, a repair and a recovery do; a process that serves phones must not.</summary>
 internal sealed class JobPacing(NodeSettings settings, IOptions<PersonOptions> options, IOptions<FaultOptions> faults, IIdSource ids, TimeProvider time)
 {
     private static readonly TimeSpan ShortestTimeout = new LedgerOptions().BlobTimeout;
 
     /// <summary>The paces of the regions; <see langword="null"/> if this process does not wait.</summary>
-    public RegionPacing? Regions { get; } = settings.Node.Role == NodeRole.Restore && (options.Value.Repair || options.Value.Subscriber.Length == 0)
+    public RegionPacing? Regions { get; } = settings.Node.Role == NodeRole.Restore
+        && options.Value is { Repair: true } or { Recover: true } or { Subscriber: "" }
         ? new RegionPacing(time, ids, settings.Replication.ReplicaTimeout > ShortestTimeout ? settings.Replication.ReplicaTimeout : ShortestTimeout)
         : null;
 

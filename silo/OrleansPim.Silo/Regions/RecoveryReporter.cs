@@ -67,8 +67,9 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
                 RecoveryReport.Recovering, recovery.Id, recovery.Since, Describe(recovery.Cause), [], [], work?.Done ?? 0, null,
                 recovery.IsFromVault
                     ? "Wait, or resume with `pim vault restore --all` if it was interrupted. `pim status` shows the progress."
-                    : "Check which subscribers may lack changes, and restore newer copies of the regions if any exist. If the changes are permanently lost, "
-                    + "`pim recover ID...` lifts the hold for the given subscribers, and `pim recover --all` for all.")
+                    : "Restore newer copies of the regions if any exist. Unless `pim recover begin` has run with --data, the vault may have more than the "
+                    + "regions: `pim doctor` prints that command. Then `pim recover ID...` lifts the hold for the given subscribers, and "
+                    + "`pim recover --all` for all. Add --pause-listings to protect devices without sync tokens.")
             {
                 Restoring = ProgressOf(regions.Recoveries, time.GetUtcNow()),
                 Declared = recovery.Cause == RecoveryCause.Declared,
@@ -96,6 +97,6 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
             RecoveryReport.Needed, null, null, $"The regions have no quorum, so no subscriber is served.{brokeOff}",
             [.. plan.Left.Select(region => region.Value)], [.. plan.Empty.Select(region => region.Value)], work?.Done ?? 0, plan.Refusal,
             plan.Refusal ?? "If newer regions or copies still exist, bring them back: no data is lost then. If they are permanently lost, "
-            + "`pim recover begin` forces a recovery from the remaining data and puts all subscribers on hold for review.");
+            + "`pim doctor` prints the `pim recover begin` that continues from the remaining regions and the vault.");
     }
 }

@@ -26,4 +26,19 @@ internal sealed class PersonOptions
 
     /// <summary>Whether the restore only reports what it would do.</summary>
     public bool DryRun { get; set; }
+
+    /// <summary>Whether the restore of one subscriber keeps newer photos.</summary>
+    public bool KeepPhotos { get; set; }
+
+    /// <summary>Whether a full restore pauses the listings of contacts and calendars even for subscribers with no known gap.</summary>
+    public bool PauseListings { get; set; }
+
+    /// <summary>With <see cref="Repair"/>: whether only the audit log is repaired.</summary>
+    public bool AuditLog { get; set; }
+
+    /// <summary>Whether to begin or resume a recovery, and continue the existing regions from the vault.</summary>
+    public bool Recover { get; set; }
+
+    /// <summary>With <see cref="Recover"/>: whether the data folder may be an old copy, so that its high-water marks prove nothing.</summary>
+    public bool HoldAll { get; set; }
 }

@@ -150,7 +150,7 @@ internal static class Adviser
         if (vault.Differing > 0)
             yield return VaultDiffers.Report($"Restore tests of {Count(vault.Differing, "subscriber", "subscribers")} do not match the data in the regions.");
         if (vault.Damaged > 0)
-            yield return VaultDamaged.Report($"{Count(vault.Damaged, "pack of the backup vault is", "packs of the backup vault are")} damaged or missing.");
+            yield return JudgeDamage(vault);
         if (vault.Unsealed > 0)
             yield return VaultUnsealed.Report(
                 $"{Count(vault.Unsealed, "file in the backup vault has", "files in the backup vault have")} no valid MAC (seal).");
@@ -190,6 +190,15 @@ internal static class Adviser
                 $"A full restore would take {Ages.Duration(vault.RestoreEstimate)}; the objective is {Ages.Duration(vault.RestoreObjective)}.");
     }
 
+    // The run that finds damage backs up again what the regions have. If it succeeded, only older history is at risk.
+    private static HealthFinding JudgeDamage(BackupFacts vault)
+    {
+        var damage = $"{Count(vault.Damaged, "pack of the backup vault is", "packs of the backup vault are")} damaged or missing.";
+        return vault is { Error: null, IsGone: false, Postponed: 0, Differing: 0 }
+            ? VaultDamaged.Report($"{damage} The current data was backed up again.") with { Urgency = HealthFinding.Warning }
+            : VaultDamaged.Report(damage);
+    }
+
     private static IEnumerable<HealthFinding> JudgeDelay(TimeSpan behind, TimeSpan interval)
     {
         if (behind > StoppedVault + (MissedRuns * interval))
@@ -221,6 +230,8 @@ internal static class Adviser
     private static (FindingKind? Kind, string Sentence) JudgeRegion(RegionView region, bool hasQuorum) => region.Condition switch
     {
         DiagnosisKind.Healthy => (null, ""),
+        DiagnosisKind.Rebuilding when region.Step.StartsWith(NextStep.FixRebuild, StringComparison.Ordinal) =>
+            (RegionSick, $"The rebuild of region {region.Name} was interrupted by an error."),
         DiagnosisKind.Rebuilding when region.HasVote => (RegionRebuilding, $"Region {region.Name} votes, but its photos are still being copied."),
         DiagnosisKind.Rebuilding when hasQuorum => (RegionRebuilding, $"Region {region.Name} is quarantined and has no vote until it is rebuilt."),
         DiagnosisKind.Quarantined or DiagnosisKind.Rebuilding =>

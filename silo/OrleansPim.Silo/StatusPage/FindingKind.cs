@@ -50,7 +50,7 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
 
     // Subscribers and operators.
     public static readonly FindingKind Recovering = new(
-        "recovering", Now, "PimSubscribersHeld", "Look for newer copies of the regions, and review what may be missing.", "pim recover");
+        "recovering", Now, "PimSubscribersHeld", "Review what may be missing, and then follow `pim doctor`.", "pim recover");
     public static readonly FindingKind Restoring = new("restoring", Wait, "PimRestoreUnfinished", "Wait.");
     public static readonly FindingKind RestoreUnfinished = new("restore-unfinished", Soon, "PimRestoreUnfinished", "Resume the restore.");
     public static readonly FindingKind AfterTotalLoss = new(
@@ -107,7 +107,9 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
     public static readonly FindingKind VaultUnsealed = Backup(
         "vault-unsealed", Now, "PimVaultUnrestorable", "Find out who can write to the vault, and rotate that credential.", VaultStatus);
     public static readonly FindingKind AuditLogCut = Backup(
-        "orders-cut", Now, "PimSuspiciousAdminAction", "Save the logs, and find out who can write to the regions.", VaultStatus);
+        "orders-cut", Now, "PimSuspiciousAdminAction",
+        "Unless regions were lost or put back, save the logs and find out who can write to them. Then copy the entries back from the vault.",
+        "pim vault repair --audit-log");
     public static readonly FindingKind PruningCheckFailed = Backup(
         "pruning-check-failed", Now, "PimIntegrityViolation", "Suspend the scheduled pruning, and read the runbook before you roll back.");
     public static readonly FindingKind VaultStopped = Backup("vault-stopped", Now, "PimVaultStopped", "Run a backup, and fix what it reports.", VaultRun);

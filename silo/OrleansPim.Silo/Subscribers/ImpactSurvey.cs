@@ -2,9 +2,11 @@ using System.Globalization;
 using System.Text.Json;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Verification;
@@ -20,7 +22,8 @@ namespace OrleansPim.Silo.Subscribers;
 /// scrub instead, and appear in the regions' statistics.
 /// </remarks>
 internal sealed class ImpactSurvey(
-    SubscriberListing subscribers, HeadListing heads, PimClient client, RegionReporter reporter, RegionScrubber scrubber, SubscriberRound round, AheadDevices ahead)
+    SubscriberListing subscribers, HeadListing heads, PimClient client, RegionReporter reporter, RegionScrubber scrubber, SubscriberRound round,
+    AheadDevices ahead, HoldRegister? holds = null)
 {
     // High concurrency: an operator waits for the report in an emergency, and concurrent reads share a store transaction.
     private static readonly RoundPace Pace = SubscriberRound.Pace with { Parallel = 64 };
@@ -34,10 +37,13 @@ internal sealed class ImpactSurvey(
     {
         var page = await subscribers.ListAsync(after is null ? null : SubscriberListing.Key(after), limit, cancellationToken);
         var missing = await heads.FindMissingAsync(page.Subscribers, cancellationToken);
+
+        // A subscriber of which the regions have nothing is in no listing. Only its stored hold names it, of which a gateway has no copy.
+        var unlisted = (holds?.HeldSubscribers ?? []).Where(id => IsWithin(id, after, page.After)).Except(page.Subscribers).ToHashSet();
         var found = await round.AskAsync(
-            page.Subscribers,
+            [.. page.Subscribers.Concat(unlisted).Order(StringComparer.Ordinal)],
             Pace,
-            (id, stop) => ExamineAsync(id, MissingIn(id), stop),
+            (id, stop) => ExamineAsync(id, MissingIn(id), isListed: !unlisted.Contains(id), stop),
             (id, detail) => New(id, AffectedSubscriber.Unknown, MissingIn(id), detail),
             cancellationToken);
         return new ImpactPage(found.Length, [.. found.OfType<AffectedSubscriber>()], page.After, reporter.Report());
@@ -45,11 +51,14 @@ internal sealed class ImpactSurvey(
         IReadOnlyList<string> MissingIn(string id) => missing.TryGetValue(id, out var regions) ? regions : [];
     }
 
-    private async Task<AffectedSubscriber?> ExamineAsync(string id, IReadOnlyList<string> missingIn, CancellationToken cancellationToken)
+    private static bool IsWithin(string id, string? after, string? last) =>
+        string.CompareOrdinal(id, after) > 0 && (last is null || string.CompareOrdinal(id, last) <= 0);
+
+    private async Task<AffectedSubscriber?> ExamineAsync(string id, IReadOnlyList<string> missingIn, bool isListed, CancellationToken cancellationToken)
     {
         var standing = await client.Operator.Subscriber(SubscriberId.Parse(id)).GetStandingAsync(cancellationToken);
         if ((standing.Hold ?? standing.TotalLossHold) is { } hold)
-            return Of(id, hold, missingIn);
+            return Of(id, hold, missingIn) with { IsGone = !isListed };
 
         var loss = scrubber.Losses?.Found.GetValueOrDefault(new LedgerId(id));
         if (loss is { Needed.Count: > 0 })
@@ -60,6 +69,8 @@ internal sealed class ImpactSurvey(
             return New(id, AffectedSubscriber.UnderReplicated, missingIn, string.Empty) with { Sequence = standing.Sequence };
         if (ahead.Of(id) is { Count: > 0 } devices)
             return Of(id, devices, missingIn) with { Sequence = standing.Sequence };
+        if (standing.ListingPause is { } pause && pause.Listings.HasFlag(PausedListings.Collections))
+            return New(id, AffectedSubscriber.Paused, missingIn, PauseText.AfterLoss) with { Since = pause.Since, Sequence = standing.Sequence };
         return loss is null ? null : New(id, AffectedSubscriber.PastIncomplete, missingIn, LossAdvice.For(loss)) with { Sequence = standing.Sequence };
     }
 

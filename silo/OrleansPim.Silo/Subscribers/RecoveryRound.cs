@@ -45,7 +45,7 @@ internal sealed class RecoveryRound(SubscriberListing subscribers, PimClient cli
         }
 
         var found = await round.AskAsync(
-            ids, Pace, (id, stop) => InspectAsync(id, request.Release, stop),
+            ids, Pace, (id, stop) => InspectAsync(id, request, stop),
             static (id, detail) => new Finding(ImpactSurvey.New(id, AffectedSubscriber.Unknown, [], detail)), cancellationToken);
         var result = new RecoveryPage(
             found.Length,
@@ -81,15 +81,16 @@ internal sealed class RecoveryRound(SubscriberListing subscribers, PimClient cli
     private static bool BlocksRecoveryEnd(RecoveryPage page) => page.Waiting > 0 || page.Affected.Any(static one =>
         one.State == AffectedSubscriber.Unknown || (one is { State: AffectedSubscriber.Held, Sequence: > 0 } && !DamageReasons.Contains(one.Reason)));
 
-    private async Task<Finding> InspectAsync(string id, bool releases, CancellationToken cancellationToken)
+    private async Task<Finding> InspectAsync(string id, RecoveryRequest request, CancellationToken cancellationToken)
     {
         var subscriber = client.Operator.Subscriber(SubscriberId.Parse(id));
-        if (releases)
+        if (request.Release)
         {
             try
             {
-                await subscriber.ReleaseAsync(cancellationToken);
-                return new Finding(null) { IsServed = true, IsReleased = true };
+                var lifted = await (request.PauseListings ? subscriber.ReleaseAndPauseAsync(cancellationToken) : subscriber.ReleaseAsync(cancellationToken));
+                var gap = lifted.Witnessed is null ? null : ImpactSurvey.Of(id, lifted, []) with { State = AffectedSubscriber.Paused };
+                return new Finding(gap) { IsServed = true, IsReleased = true };
             }
             catch (InvalidException exception) when (exception.Reason == InvalidReason.NotHeld)
             {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansPim.Client.Administration;
 using OrleansPim.Clustering.Documents;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
@@ -50,6 +51,8 @@ internal sealed class DirectRestoreRun(
             }
 
             await console.WriteLineAsync(Describe(to, result));
+            foreach (var sentence in PauseText.OfRestore(options.Subscriber, to, result.RemovedPhotos, result.Expired, options.DryRun))
+                await console.WriteLineAsync(sentence);
             if (!options.DryRun)
                 await WebhookJournal.RequestCatchUpAsync(documents, began, cancellationToken);
             if (leftOut is not null && options.FromFork)
@@ -72,7 +75,10 @@ internal sealed class DirectRestoreRun(
         if (UnsealedFiles.Describe([.. reader.Findings.Unsealed.Select(pack => $"{PackName.Folder}/{pack.Pack}")]) is { } unsealed)
             await console.WriteLineAsync(unsealed);
         var history = await reader.ReadWholeAsync(new LedgerId(subscriber.Id.Value), cancellationToken);
-        var request = new VaultRestoreRequest(OrderedMoment.Read(options.To, settings.Time), options.OnlyMissing, options.DryRun, options.FromFork);
+        var request = new VaultRestoreRequest(OrderedMoment.Read(options.To, settings.Time), options.OnlyMissing, options.DryRun, options.FromFork)
+        {
+            KeepsNewerPhotos = options.KeepPhotos,
+        };
         return await new VaultRestore(subscriber, vault).RunAsync(history, request, cancellationToken);
     }
 
@@ -86,17 +92,24 @@ internal sealed class DirectRestoreRun(
     }
 }
 
-/// <summary>Writes the audit entry for a direct restore, which bypasses the admin API.</summary>
+/// <summary>Writes the audit entry for a direct restore or recovery, which bypasses the admin API.</summary>
 internal sealed class DirectOrder(AuditLog trail, AccountAuditLog accounts, IIdSource ids, TimeProvider time)
 {
+    // Direct access to the regions needs no token, so the operating system user identifies the operator.
+    private static string Operator => $"{Environment.UserName}@{Environment.MachineName} (direct)";
+
+    /// <summary>Records an action that concerns no single subscriber.</summary>
+    /// <exception cref="ReplicationException">The write failed or its outcome is unknown.</exception>
+    public Task NoteAsync(string what, string command, CancellationToken cancellationToken) =>
+        trail.AddAsync([new AuditRecord(ids.NextId(), time.GetUtcNow(), Operator, OperatorRole.Owner, what, command, Why: null, [])], cancellationToken);
+
     /// <summary>Records the restore in the audit log and in the subscriber's list, before it runs.</summary>
     /// <exception cref="ReplicationException">The write failed or its outcome is unknown, so the restore must not run.</exception>
     public async Task NoteAsync(PersonOptions options, CancellationToken cancellationToken)
     {
-        // Direct access to the regions needs no token, so the operating system user identifies the operator.
-        var by = $"{Environment.UserName}@{Environment.MachineName} (direct)";
+        var what = OrderedMoment.DescribeVaultRestore(options.To, options.OnlyMissing, options.KeepPhotos, options.FromFork);
         var order = new AuditRecord(
-            ids.NextId(), time.GetUtcNow(), by, OperatorRole.Owner, OrderedMoment.DescribeVaultRestore(options.To, options.OnlyMissing, options.FromFork),
+            ids.NextId(), time.GetUtcNow(), Operator, OperatorRole.Owner, what,
             $"pim vault restore {options.Subscriber}{(options.FromFork ? " --from-fork" : "")} --direct", Why: null, [options.Subscriber])
         { IsTold = true, HurtsMany = true };
         await trail.AddAsync([order], cancellationToken);

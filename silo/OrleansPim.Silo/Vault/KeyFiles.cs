@@ -33,7 +33,8 @@ internal sealed class KeyFiles(NodeSettings settings, VaultKeys keys)
     public void WriteFiles(IReadOnlyList<string> integrityKeys, IReadOnlyCollection<RecordKeyId> needed)
     {
         var files = (keys.Secrets?.Files ?? new Dictionary<string, byte[]>())
-            .Where(file => file.Key is not (OperatorCopy.FileName or KeyKinds.Integrity or KeyKinds.FormerIntegrity)).ToDictionary(StringComparer.Ordinal);
+            .Where(file => file.Key is not (OperatorCopy.FileName or SwitchCopy.FileName or KeyKinds.Integrity or KeyKinds.FormerIntegrity))
+            .ToDictionary(StringComparer.Ordinal);
 
         // The key history takes precedence: a process with outdated settings may have written the newest copy of the secrets, but cannot revert the history.
         foreach (var kind in keys.RecoveryKeyId is null ? [] : (string[])[KeyKinds.SyncToken, KeyKinds.NodeToken])

@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Seals;
+using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Vault.Secrets;

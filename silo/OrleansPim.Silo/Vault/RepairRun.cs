@@ -9,6 +9,7 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
+using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Sorted;
@@ -20,7 +21,7 @@ namespace OrleansPim.Silo.Vault;
 /// <remarks>If it runs for all subscribers during an unfinished full restore, it acts as that restore's second phase, and shares its progress.</remarks>
 internal sealed class RepairRun(
     NodeSettings settings, PersonOptions options, IVaultStore vault, RegionSupervisor supervisor, RegionRecoverer recoverer, DocumentPool documents,
-    LedgerSettings regions, IOptions<GatewayOptions> gateway)
+    LedgerSettings regions, IOptions<GatewayOptions> gateway, AuditLogRepair auditLog)
 {
     private readonly SortedSet<string> _unknown = new(StringComparer.Ordinal);
     private long _chunks;
@@ -33,6 +34,12 @@ internal sealed class RepairRun(
     public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
     {
         var (shard, report, ids) = (RestoreShard.Parse(options.Shard), new RestoreAllReport(console), ParseIds());
+        if (options.AuditLog)
+        {
+            await RestoreFailures.RunAsync("repair", () => RepairAuditLogAsync(console, cancellationToken), console, regions.Time, cancellationToken);
+            return;
+        }
+
         await RestoreFailures.RunAsync("repair", () => RepairAsync(ids, shard, report, cancellationToken), console, regions.Time, cancellationToken);
         await console.WriteLineAsync(string.Create(
             CultureInfo.InvariantCulture, $"Copied from the vault: parts of photos or large items: {_chunks:N0}; histories: {_histories:N0}."));
@@ -63,9 +70,23 @@ internal sealed class RepairRun(
             : [.. ids.Select(id => new LedgerId(SubscriberId.Parse(id).Value)).Distinct()];
     }
 
-    private async Task RepairAsync(List<LedgerId> ids, RestoreShard shard, RestoreAllReport report, CancellationToken cancellationToken)
+    private async Task RepairAuditLogAsync(TextWriter console, CancellationToken cancellationToken)
     {
-        (_lacking, _leftOut) = (0, 0);
+        await RequireQuorumAsync(cancellationToken);
+        var identity = await VaultIdentity.ReadAsync(vault, cancellationToken) ?? throw new VaultRefusedException($"There is no vault in {vault.Place}.");
+        RefuseForeign(identity);
+        await auditLog.RunAsync(console, cancellationToken);
+        await console.WriteLineAsync("The next backup run ends the finding. To start it now: pim vault run");
+    }
+
+    private void RefuseForeign(VaultIdentity identity)
+    {
+        if (identity.Deployment != supervisor.Configuration?.Deployment)
+            throw new VaultRefusedException($"The vault {vault.Place} belongs to another deployment than the regions. Nothing was changed.");
+    }
+
+    private async Task RequireQuorumAsync(CancellationToken cancellationToken)
+    {
         await supervisor.InspectAsync(cancellationToken);
         if (!supervisor.HasQuorum)
         {
@@ -74,11 +95,15 @@ internal sealed class RepairRun(
                 "Too few regions vote, so nothing can be repaired. Specify the node's data folder (--data) or the regions (Pim__Regions__...). "
                 + string.Join(' ', supervisor.Statuses.Select(status => status.Reason).Distinct(StringComparer.Ordinal)));
         }
+    }
 
+    private async Task RepairAsync(List<LedgerId> ids, RestoreShard shard, RestoreAllReport report, CancellationToken cancellationToken)
+    {
+        (_lacking, _leftOut) = (0, 0);
+        await RequireQuorumAsync(cancellationToken);
         using var scratch = ScratchSpace.ForJob(settings.Vault.ScratchPath);
         await using var reader = await VaultReader.OpenAsync(vault, scratch, ids is [var one] ? IdRange.Of(one.Value) : shard.Range, cancellationToken);
-        if (reader.View.Identity.Deployment != supervisor.Configuration?.Deployment)
-            throw new VaultRefusedException($"The vault {vault.Place} belongs to another deployment than the regions. Nothing was changed.");
+        RefuseForeign(reader.View.Identity);
 
         // The supervisor keeps watching, because silos run meanwhile, and a region may lose or gain its vote.
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Options;
+using OrleansPim.Client.Administration;
 using OrleansPim.Clustering.Documents;
 using OrleansPim.Gateway;
 using OrleansPim.Grains.Hosting;
@@ -8,6 +9,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
@@ -55,8 +57,10 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         await using var reader = await OpenAsync(scratch, shard, cancellationToken);
         await report.WaitAsync(RefuseEmptyAsync(reader, shard, cancellationToken), () => RestoreAllReport.DescribeReading(reader), time, cancellationToken);
         var keys = await VaultKeys.ReadAsync(vault, reader.View.Identity, cancellationToken);
+        RefuseDefaultPlaces(keys);
         var damaged = await DamagedFiles.FindGapsAsync(vault, cancellationToken);
         var (note, attempt) = await ClaimAsync(reader.View.Identity.Deployment, shard, keys, report, cancellationToken);
+        attempt = attempt with { PausesListings = node.GetRequiredService<PersonOptions>().PauseListings };
         await report.TellPlaintextAsync(node.GetRequiredService<RegionSet>().Seals.DataKeys.Ring);
 
         // The first backup of the restored regions supersedes the damaged files, so a resumed restore cannot find them again.
@@ -72,6 +76,8 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
             var retry = new RestoreRetry(shard, report, ids, time);
             var trust = await retry.RunAsync(
                 () => new TrustWriteBack(vault, documents, time).RunAsync(keys.Secrets, cancellationToken), cancellationToken);
+            if (SwitchCopy.HasScheduling(keys.Secrets))
+                await retry.RunAsync(() => node.GetRequiredService<RegionRecoverer>().RestoreSchedulingDefaultAsync(cancellationToken), cancellationToken);
             var board = new RestoreBoard(documents, node.GetRequiredService<RegionRecoverer>(), attempt, shard, retry) { SaveFindings = SaveFindings };
             var state = await WriteBackAsync(reader, board, attempt, shard, note, report, cancellationToken);
             var audit = (await AuditAsync(reader, shard, attempt, report, cancellationToken)).With(state);
@@ -84,7 +90,8 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
             }
 
             var plaintext = RestoreAllReport.DescribePlaintext(node.GetRequiredService<RegionSet>().Seals.DataKeys.Ring);
-            await report.TellEndAsync(state, shard, audit, _forks.Count, [.. access, .. trust, .. plaintext]);
+            var pause = PauseText.OfRecovery(state.Current.Subscribers, attempt.PausesListings);
+            await report.TellEndAsync(state, shard, audit, _forks.Count, [pause, .. access, .. trust, .. plaintext]);
             var lacks = RestoreAllReport.DescribeLacks(audit, state, _folder.ReadLacks(), settings.Node);
             if (state.Gaps.Sum(gap => gap.Subscribers) is > 0 and var pending)
                 lacks = $"{lacks}{Environment.NewLine}{RestoreAllReport.DescribePending(pending)}".Trim();
@@ -121,6 +128,22 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
             if (await LostPacks.FindAsync(vault, cancellationToken) is { } gone)
                 throw new VaultRefusedException($"{gone} Then run this command again. Nothing was changed.");
         }
+    }
+
+    // A shell without the node's settings would fill the default folders, although the regions may be intact at their recorded places.
+    private void RefuseDefaultPlaces(VaultKeys keys)
+    {
+        var regions = settings.Node.Regions;
+        var namesNoPlace = !settings.HasRecordedRegions && regions.All(region => region.IsFolder && string.IsNullOrEmpty(region.Path));
+        var isResumed = regions.Any(region => ListedRegion.HasRegion(settings.Node.PathOf(region)));
+        var recorded = keys.RegionLists is [var newest, ..] ? newest.Regions : [];
+        if (!namesNoPlace || isResumed || !recorded.Any(region => region.HasOwnPlace))
+            return;
+        throw new StartRefusedException(
+            NodeExitCode.WrongSetting,
+            $"The settings name no location for the regions, and the vault records these: {string.Join("; ", recorded)}. Nothing was changed. "
+            + "pim doctor, with the same --vault and --recovery-key, checks them and prints their settings. "
+            + "To restore to other places, name those (Pim__Regions__0__Path and so on).");
     }
 
     private void Note(string lack, RestoreAllReport report)
@@ -234,8 +257,8 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         {
             if (!note.IsServable)
             {
-                node.GetRequiredService<NodeMemoryFile>().Write(
-                    new NodeMemory(NodeMemory.CurrentFormat, [.. settings.Node.Regions.Select(region => region.Name)], note.StartedAt));
+                var memory = new NodeMemory(NodeMemory.CurrentFormat, [.. settings.Node.Regions.Select(region => region.Name)], note.StartedAt);
+                node.GetRequiredService<NodeMemoryFile>().Write(memory.WithPlaces(settings.Node));
                 new SeenVault(settings.Node).Remember(vault.Place);
                 note = _folder.MakeServable(note);
             }

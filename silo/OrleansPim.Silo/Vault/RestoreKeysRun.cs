@@ -1,6 +1,7 @@
 using OrleansPim.Replication;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;

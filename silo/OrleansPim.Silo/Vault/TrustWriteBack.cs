@@ -89,6 +89,9 @@ internal static partial class FormerOperators
         return [.. roles.Select(one => $"{one.Key} ({one.Value})")];
     }
 
+    /// <summary>Whether an action added or revoked an operator.</summary>
+    public static bool IsAboutOperator(AuditRecord order) => Naming().IsMatch(order.What) || Revocation().IsMatch(order.What);
+
     [GeneratedRegex(@"^give (\S+) a token with the role (\w+)\z")]
     private static partial Regex Naming();
 

@@ -342,8 +342,11 @@ internal sealed partial class VaultKeeper(
         }
     }
 
-    private Task<IReadOnlyDictionary<string, byte[]>> ReadSecretsAsync(CancellationToken cancellationToken) =>
-        _operators.AddToAsync(KeptSecrets.Read(node, isLocked: RecoveryKey is not null), settings, cancellationToken);
+    private async Task<IReadOnlyDictionary<string, byte[]>> ReadSecretsAsync(CancellationToken cancellationToken)
+    {
+        var secrets = await _operators.AddToAsync(KeptSecrets.Read(node, isLocked: RecoveryKey is not null), settings, cancellationToken);
+        return SwitchCopy.AddTo(secrets, supervisor.Configuration);
+    }
 
     [LoggerMessage(5300, LogLevel.Warning, "The vault is {Behind} behind and is waiting for the regions. {Reason}")]
     private partial void LogWaits(string reason, TimeSpan behind);

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Seals;
+using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Vault.Files;
 using OrleansPim.Vault.Packs;

@@ -72,6 +72,8 @@ internal static class VaultServiceCollectionExtensions
         services.AddPimGrains(grains => settings.Replication.Apply(grains.Register));
         services.AddSingleton<RestoreAllRun>();
         services.AddSingleton<RepairRun>();
+        services.AddSingleton<RecoveryRun>();
+        services.AddSingleton<AuditLogRepair>();
         services.AddSingleton<DirectRestoreRun>();
         services.AddSingleton<DirectOrder>();
         services.AddSingleton(node => node.GetRequiredService<IOptions<PersonOptions>>().Value);

@@ -60,6 +60,13 @@ internal static class AtomicFile
         }
     }
 
+    /// <summary>Gives a file another name in its folder, in place of any file of that name, and makes that durable.</summary>
+    public static void Rename(string path, string target)
+    {
+        File.Move(path, target, overwrite: true);
+        SyncName(target);
+    }
+
     /// <summary>Moves a file or a folder into another folder of the same disk, which it creates. It overwrites nothing.</summary>
     public static void MoveInto(string path, string folder)
     {

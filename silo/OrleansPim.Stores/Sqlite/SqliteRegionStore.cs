@@ -90,8 +90,12 @@ public sealed class SqliteRegionStore : IRegionStore, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public async ValueTask CreateAsync(CancellationToken cancellationToken) =>
+    public async ValueTask CreateAsync(CancellationToken cancellationToken)
+    {
+        if (_options.FindObstacle() is { } obstacle)
+            throw new RegionUnavailableException(RegionFailure.Unreachable, obstacle);
         await new CreateRequest().SendAsync(_listings, cancellationToken);
+    }
 
     /// <summary>Runs a <see cref="FileCompaction"/>. Listings wait meanwhile.</summary>
     /// <returns>The file's new size in bytes.</returns>

@@ -21,4 +21,7 @@ public sealed class SqliteRegionStoreOptions
 
     /// <summary>The free bytes on the disk of a folder.</summary>
     internal Func<string, long> FreeBytesOf { get; init; } = static folder => new DriveInfo(folder).AvailableFreeSpace;
+
+    /// <summary>Returns why a missing store must not be created now; <see langword="null"/> if it may be.</summary>
+    internal Func<string?> FindObstacle { get; init; } = static () => null;
 }

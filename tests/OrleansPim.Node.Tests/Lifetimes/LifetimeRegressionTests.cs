@@ -46,6 +46,49 @@ public sealed class LifetimeRegressionTests
         recover Syncing
         """);
 
+    [Fact]
+    public Task A_forced_recovery_keeps_the_changes_and_accounts_that_only_the_vault_has() => RunAsync("""
+        node
+        join ann Listing Token
+        snapshot
+        add ann Listing 2
+        join bob Listing
+        backup
+        add ann Listing 1
+        regions Old Lost Lost
+        recover Syncing
+        """);
+
+    [Fact]
+    public Task A_full_restore_costs_no_device_without_a_token_its_last_copy() => RunAsync("""
+        node
+        join ann Listing Mirror
+        backup
+        add ann Listing 1
+        add ann Mirror 1
+        regions Lost Lost Lost
+        recover Syncing
+        """);
+
+    [Fact]
+    public Task An_operator_who_has_put_back_two_regions_is_told_to_mount_the_third() => RunAsync("""
+        node
+        join ann Listing
+        snapshot
+        add ann Listing 1
+        regions Old Old Unmounted
+        recover Offline
+        """);
+
+    [Fact]
+    public Task A_wipe_is_noticed_after_a_cleanup_of_many_folders() => RunAsync("""
+        node
+        join ann Token
+        clean-up ann 70
+        wipe ann Token
+        undelete ann
+        """);
+
     private static async Task RunAsync(string script)
     {
         if (await Lifetime.RunAsync(Script.Parse(script)) is { } failure)

@@ -45,7 +45,7 @@ public sealed class RollbackNoticeTests(AccountHost host) : IClassFixture<Accoun
         var today = (await owner.GetAsync("/")).Text;
         Assert.Equal((false, true), (today.Contains(Title, StringComparison.Ordinal), today.Contains("Sharing is paused", StringComparison.Ordinal)));
         await family.GiveAsync("read-write");
-        Assert.DoesNotContain("paused", (await owner.GetAsync("/")).Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("Sharing is paused", (await owner.GetAsync("/")).Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -70,6 +70,34 @@ public sealed class RollbackNoticeTests(AccountHost host) : IClassFixture<Accoun
         Assert.False(await ledger.Access.DismissRollbackAsync(epoch, new DeviceId("lost"), Stop));
         await ledger.Access.DismissRollbackAsync(Guid.Empty, new DeviceId("phone"), Stop);
         Assert.NotNull((await ledger.GetInfoAsync(ReadConsistency.Bounded, Stop)).Rollback);
+    }
+
+    [Fact]
+    public async Task Listings_pause_until_the_owner_confirms_and_uploads_and_the_export_go_on()
+    {
+        var phone = await host.Gateway.NewPhoneAsync();
+        await LoseAsync(phone, () => phone.PutCardAsync("lost.vcf", Samples.Card("lost")));
+        string[] listings = [phone.Contacts, phone.Contacts + "../", phone.Contacts + "../lost-book/", phone.Photos];
+
+        Assert.Equal([503, 503, 503, 503], await ListAsync(phone, listings));
+        Assert.Equal(201, (await phone.PutCardAsync("lost.vcf", Samples.Card("lost"))).Code);
+        Assert.Equal(200, (await phone.SendAsync("GET", $"/api/v1/subscribers/{phone.Subscriber}/export")).Code);
+        using var owner = await host.Gateway.SignInAsync(phone);
+        var today = await owner.GetAsync("/");
+        Assert.Contains("Syncing is paused for some apps", today.Text, StringComparison.Ordinal);
+
+        await owner.PressAsync(today, "My data is saved: resume syncing");
+
+        Assert.Equal([207, 207, 404, 207], await ListAsync(phone, listings));
+        Assert.DoesNotContain("Syncing is paused", (await owner.GetAsync("/")).Text, StringComparison.Ordinal);
+    }
+
+    private static async Task<List<int>> ListAsync(Phone phone, string[] paths)
+    {
+        var codes = new List<int>();
+        foreach (var path in paths)
+            codes.Add((await phone.SendAsync("PROPFIND", path, (string?)null, ("Depth", "1"))).Code);
+        return codes;
     }
 
     private async Task LoseAsync(Phone phone, Func<Task> change)

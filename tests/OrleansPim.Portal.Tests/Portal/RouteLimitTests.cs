@@ -43,6 +43,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           POST /devices/checked
           POST /devices/forget
           POST /devices/let-in
+          POST /devices/resume
           POST /devices/sign-out
           POST /feeds/add
           POST /feeds/links

@@ -5,6 +5,7 @@ using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Ledger;
@@ -75,6 +76,14 @@ internal sealed class Account(BackupWorld world, SubscriberId id)
     {
         if (!_isDeleted && _copies.Count > 1 && _copies.Peek() is var copy)
             Replace("a ledger is put back", region => copy[region].Where(blob => Owns(blob.Key)));
+    }
+
+    /// <summary>Continues from the state that a recovery has left, or from no account.</summary>
+    public void ContinueFrom(SubscriberState? state)
+    {
+        _exists = state is not null;
+        _isDeleted = state is { IsDeleted: true };
+        _copies.Clear();
     }
 
     private bool Owns(BlobKey key) => key.Value.Split('/') is [_, var owner, ..] && owner == id.Value;

@@ -3,7 +3,6 @@ using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.Simulation.Scenarios;
 using OrleansPim.Simulation.Subscribers;
-using OrleansPim.TestKit.Simulation;
 
 namespace OrleansPim.Simulation.Backups;
 
@@ -23,12 +22,7 @@ internal sealed class BackupScenario(ulong seed, bool isTraced) : Scenario(new R
     protected override void Play()
     {
         Form().Gate.Kill();
-        var run = Task.Factory.StartNew(PlayAsync, CancellationToken.None, TaskCreationOptions.None, new SimulatedTasks(World.Scheduler)).Unwrap();
-        World.Scheduler.Run(() => run.IsCompleted, TimeSpan.FromDays(1_000), MaximumSteps);
-        if ((World.Scheduler.Fault ?? run.Exception?.InnerException) is { } fault)
-            throw new Violation((fault as Violation)?.Checker ?? "fault", MemoryVault.Mask(fault is Violation ? fault.Message : fault.ToString()));
-        if (!run.IsCompletedSuccessfully)
-            throw new Violation("liveness", $"The run has not ended after {World.Scheduler.Steps} steps.");
+        AsyncScenario.Complete(World, PlayAsync, MaximumSteps);
     }
 
     // Without damaged packs, the packs have exactly what the regions have, unless the vault process reported a fork.

@@ -37,8 +37,8 @@ internal static class EncryptionMutants
             "return Find(id) ?? (",
             "return MUTANT ? Find(id) : Find(id) ?? ("),
         Of("K4: older versions can read a configuration with a ring", "Regions/ClusterConfiguration.cs",
-            "RequiresReader6 ? ReaderOfTermsAndPlans\n                : KeyRing is not null ||",
-            "RequiresReader6 && !MUTANT ? ReaderOfTermsAndPlans\n                : (KeyRing is not null && !MUTANT) ||"),
+            "RequiresReader7 ? ReaderOfWindowMarkers : RequiresReader6 ? ReaderOfTermsAndPlans : KeyRing is not null ||",
+            "RequiresReader7 && !MUTANT ? ReaderOfWindowMarkers : RequiresReader6 && !MUTANT ? ReaderOfTermsAndPlans : (KeyRing is not null && !MUTANT) ||"),
         Of("plaintext: written by a process with another first key", Keys,
             "{ Ring.Active: { } active } known => Find(",
             "{ Ring.Active: { } other } when MUTANT && _integrityKeys is [var first, ..] && first.Id != other => null,\n"

@@ -59,6 +59,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
     /// <summary>Whether it is tried on runs of backups and a full restore.</summary>
     public bool IsOfBackups { get; init; }
 
+    /// <summary>Whether it is tried on forced recoveries with a vault.</summary>
+    public bool IsOfSurvivors { get; init; }
+
     /// <summary>Whether it is tried on runs of invitations.</summary>
     public bool IsOfInvitations { get; init; }
 
@@ -91,5 +94,6 @@ internal static class MutantCatalog
         .. RegisterMutants.All, .. SealMutants.All, .. RepairMutants.All, .. WitnessMutants.All, .. ReplacementMutants.All, .. RecoveryMutants.All,
         .. OrderMutants.All, .. SubscriberMutants.All, .. CheckMutants.All, .. ShareMutants.All, .. BackgroundMutants.All, .. CrowdedMutants.All,
         .. BackupMutants.All, .. ResizeMutants.All, .. EncryptionMutants.All, .. InvitationMutants.All, .. HomeMutants.All,
+        .. SurvivorMutants.All,
     ];
 }

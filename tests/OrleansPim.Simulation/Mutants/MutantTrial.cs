@@ -62,6 +62,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     {
         if (mutant.IsOfBackups)
             return SeedResult.Run(BackupScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfSurvivors)
+            return SeedResult.Run(Survivors.SurvivorScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfEncryption)
             return SeedResult.Run(Encryption.EncryptionScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfRingLoss)
@@ -140,7 +142,7 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     }
 
     private int SeedsOf(Mutant mutant) => mutant.IsOfGarbage ? SeedsForGarbage * settings.Seeds
-        : mutant.IsOfBackups || mutant.IsOfEncryption || mutant.IsOfRingLoss || mutant.IsOfRotations || mutant.IsOfInvitations
+        : mutant.IsOfBackups || mutant.IsOfEncryption || mutant.IsOfRingLoss || mutant.IsOfRotations || mutant.IsOfInvitations || mutant.IsOfSurvivors
             ? Math.Min(MaximumSeedsForBackups, settings.Seeds)
         : settings.Seeds;
 

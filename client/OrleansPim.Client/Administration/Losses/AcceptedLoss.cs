@@ -9,4 +9,7 @@ public sealed record AcceptedLoss(string Id, long? Sequence, long? Witnessed, lo
 {
     /// <summary>Gets a human-readable description of the loss, or an empty string if there is nothing to report.</summary>
     public string Detail { get; init; } = string.Empty;
+
+    /// <summary>Gets whether the devices' listings are paused from now on. They are not after a total loss, whose hold had that purpose.</summary>
+    public bool PausesListings { get; init; }
 }

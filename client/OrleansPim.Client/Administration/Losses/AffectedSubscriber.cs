@@ -2,7 +2,10 @@ namespace OrleansPim.Client.Administration;
 
 /// <summary>A subscriber whose data cannot be served or is under-replicated.</summary>
 /// <param name="Id">The subscriber id.</param>
-/// <param name="State"><see cref="Held"/>, <see cref="Unknown"/>, <see cref="Incomplete"/>, <see cref="PastIncomplete"/>, <see cref="DeviceAhead"/> or <see cref="UnderReplicated"/>.</param>
+/// <param name="State">
+/// <see cref="Held"/>, <see cref="Unknown"/>, <see cref="Incomplete"/>, <see cref="PastIncomplete"/>, <see cref="DeviceAhead"/>,
+/// <see cref="Paused"/> or <see cref="UnderReplicated"/>.
+/// </param>
 /// <param name="Reason">For a subscriber on hold, the reason: lost, corrupt, tokenAhead, rolledBack or otherEpoch.</param>
 /// <param name="Since">
 /// For a subscriber on hold, the start of the hold as known to the serving silo. For a device that was ahead, the time it connected.
@@ -37,9 +40,15 @@ public sealed record AffectedSubscriber(
     /// <summary>All current data is served, but part of the history is missing from all regions.</summary>
     public const string PastIncomplete = "pastIncomplete";
 
+    /// <summary>The subscriber is served, but is known to lack changes, so the devices' listings are paused.</summary>
+    public const string Paused = "paused";
+
     /// <summary>The subscriber is served, but a region lacks its data.</summary>
     public const string UnderReplicated = "underReplicated";
 
     /// <summary>The subscriber is served. After a restore, a device connected that had seen newer changes than were restored; it keeps its copy.</summary>
     public const string DeviceAhead = "deviceAhead";
+
+    /// <summary>Gets whether the regions have no record of the subscriber, so that only the hold shows that the account existed.</summary>
+    public bool IsGone { get; init; }
 }

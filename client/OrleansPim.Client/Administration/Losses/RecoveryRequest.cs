@@ -17,4 +17,7 @@ public sealed record RecoveryRequest
 
     /// <summary>Gets whether to lift the holds and accept the losses. Otherwise nothing is changed.</summary>
     public bool Release { get; init; }
+
+    /// <summary>Gets whether a lifted hold pauses the listings of contacts and calendars even if no change is known to be lost.</summary>
+    public bool PauseListings { get; init; }
 }

@@ -22,9 +22,13 @@ public sealed record RestoreOrder(string To)
     /// </summary>
     public bool Again { get; init; }
 
+    /// <summary>Gets whether photos that were added or replaced after the restore point stay. A node before 0.7.0 ignores it.</summary>
+    public bool KeepPhotos { get; init; }
+
     /// <summary>As the administration reads it.</summary>
     internal string ToQuery() =>
-        $"to={Uri.EscapeDataString(To)}{(OnlyRestores ? "&onlyRestores=true" : "")}{(OnlyMissing ? "&onlyMissing=true" : "")}{(Again ? "&again=true" : "")}{Name("collection", Collection)}{Name("item", Item)}";
+        $"to={Uri.EscapeDataString(To)}{(OnlyRestores ? "&onlyRestores=true" : "")}{(OnlyMissing ? "&onlyMissing=true" : "")}"
+        + $"{(Again ? "&again=true" : "")}{(KeepPhotos ? "&keepPhotos=true" : "")}{Name("collection", Collection)}{Name("item", Item)}";
 
     private static string Name(string key, string? value) => value is null ? string.Empty : $"&{key}={Uri.EscapeDataString(value)}";
 }

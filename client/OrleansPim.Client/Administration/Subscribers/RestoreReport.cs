@@ -14,4 +14,10 @@ public sealed record RestoreReport(string Id, long To, long Before, long Sequenc
 
     /// <summary>Gets sentences about backed-up changes that a restore from the vault left out, or <see langword="null"/> if there are none.</summary>
     public string? LeftOut { get; init; }
+
+    /// <inheritdoc cref="RestoreResult.RemovedPhotos"/>
+    public int RemovedPhotos { get; init; }
+
+    /// <inheritdoc cref="RestoreResult.Expired"/>
+    public ExpiredItems? Expired { get; init; }
 }

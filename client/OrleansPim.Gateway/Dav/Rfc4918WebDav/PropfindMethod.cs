@@ -23,6 +23,8 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
         };
         if (call.Path.Kind == DavPathKind.Item && !await TryAnswerItemAsync(call, selection))
         {
+            if (depth != Depth.Zero)
+                await PausedReads.CheckListingAsync(call.Subscriber, call.Path.Collection, call.Cancellation);
             await AnswerCollectionAsync(call, await CollectionLookup.RequireFolderAsync(call), selection, depth);
             return;
         }
@@ -61,7 +63,11 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
             throw HttpRefusal.Refused(Preconditions.FiniteDepth, "Depth is 0 or 1 here.");
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         if (path.Kind == DavPathKind.Home && depth != Depth.Zero)
+        {
+            PausedReads.CheckCollections(info);
             info = info with { Collections = [.. await directory.ListAsync(call.Subscriber, info, call.Cancellation), .. SchedulingBoxes.List(info)] };
+        }
+
         var context = contexts.New(call, info);
         var output = MultistatusWriter.Begin(call, selection);
         if (depth == Depth.Zero || !selection.IsWithoutRoot)
@@ -119,7 +125,10 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
     private async Task AnswerCollectionAsync(DavCall call, CollectionId id, PropertySelection selection, Depth depth)
     {
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
-        var collection = CollectionLookup.Find(info, id) ?? throw HttpRefusal.NotFound();
+        var found = CollectionLookup.Find(info, id);
+        if (found is null && depth != Depth.Zero)
+            PausedReads.CheckListing(info, id);
+        var collection = found ?? throw HttpRefusal.NotFound();
         var folders = FoldersIn(info, id).ToList();
         if (depth == Depth.Infinity && folders.Count > 0)
             throw HttpRefusal.Refused(Preconditions.FiniteDepth, "Depth is 0 or 1 here.");

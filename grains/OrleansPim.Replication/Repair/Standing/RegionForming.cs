@@ -58,6 +58,7 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
                 Version = version,
                 IsUpgradeFinalized = isFinalized,
                 RequiresReader6 = isFinalized,
+                RequiresReader7 = isFinalized,
             },
             cancellationToken);
     }

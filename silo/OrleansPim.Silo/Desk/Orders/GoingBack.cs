@@ -125,6 +125,7 @@ internal static class GoingBack
         string?[] sentences =
         [
             result.Kept > 0 ? words.Count("desk.back.skipped", result.Kept) : null,
+            result.Expired is { } expired ? words.Count("desk.back.expired", expired.Count) : null,
             result.Paused is { Count: > 0 } paused ? words["desk.back.paused", press.Customer.NamesOf(paused, words)] : null,
             words["desk.back.follows"],
         ];

@@ -34,7 +34,7 @@ internal sealed class FolderSurvey
         Try(() => RecoveryKeyFile.Read(settings));
         Evidence = new(Path.GetFullPath(node.DataPath), new[] { memory.Path, NodeFiles.RegionNotes(node), NodeFiles.SeenVault(node) }.Any(File.Exists))
         {
-            IsInUse = node.Role != NodeRole.All && IsLocked(NodeFiles.Witness(node)),
+            IsInUse = DataFolderUse.IsInUse(node),
             LacksTokenKey = isSingleNode && string.IsNullOrEmpty(settings.Gateway.SyncTokenKey) && Try(() => tokenKey.IsMissing),
             IsTokenKeyDamaged = File.Exists(tokenKey.Path) && Try(() => tokenKey.IsMissing),
             MayCreateTokenKey = File.Exists(memory.Path) && !File.Exists(tokenKey.Path),
@@ -79,19 +79,6 @@ internal sealed class FolderSurvey
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             return null;
-        }
-    }
-
-    private static bool IsLocked(string path)
-    {
-        try
-        {
-            File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite).Dispose();
-            return false;
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            return exception is not (FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException);
         }
     }
 

@@ -1,25 +1,24 @@
+using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Regions.Start;
-using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
-using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Hosting.Doctor;
 
-/// <summary>Gives <c>pim doctor</c> the regions' folders that the node has recorded, because an operator's shell rarely has the node's settings.</summary>
+/// <summary>Gives the doctor and the restores the regions' folders that the node has recorded, because a shell rarely has the node's settings.</summary>
 internal static class RecordedRegions
 {
     private const string Regions = $"{NodeOptions.Section}:Regions";
 
-    /// <summary>Adds them to the configuration of a doctor that names no region itself.</summary>
+    /// <summary>Adds them to the configuration of such a command, if it names no region itself.</summary>
     /// <returns>Whether it has added any.</returns>
     public static bool TryApply(IConfiguration configuration)
     {
-        var isDoctor = nameof(NodeRole.Doctor).Equals(configuration[$"{NodeOptions.Section}:Role"], StringComparison.OrdinalIgnoreCase);
-        if (!isDoctor || !HasOnlyDefaults(configuration))
+        var isKnownRole = Enum.TryParse<NodeRole>(configuration[$"{NodeOptions.Section}:Role"], ignoreCase: true, out var role);
+        if (!isKnownRole || role is not (NodeRole.Doctor or NodeRole.Restore) || !HasOnlyDefaults(configuration))
             return false;
         var node = new NodeOptions();
         node.DataPath = configuration[$"{NodeOptions.Section}:DataPath"] ?? node.DataPath;
-        var places = ReadPlaces(node.DataPath);
+        var places = new NodeMemoryFile(node.DataPath).TryRead()?.Places ?? [];
         var folders = places.Select(place => ListedRegion.Parse(place).ToFolder()).OfType<RegionOptions>().ToList();
 
         // A container or a bucket needs a credential, so the verdict asks for its settings.
@@ -45,17 +44,4 @@ internal static class RecordedRegions
     // The data folder may be mounted elsewhere now, with the regions in it.
     private static bool HasMovedToDefault(RegionOptions recorded, NodeOptions node) =>
         !ListedRegion.HasRegion(node.PathOf(recorded)) && ListedRegion.HasRegion(node.PathOf(new RegionOptions { Name = recorded.Name }));
-
-    // FolderSurvey reports a file that cannot be used.
-    private static IReadOnlyList<string> ReadPlaces(string dataPath)
-    {
-        try
-        {
-            return new NodeMemoryFile(dataPath).Read()?.Places ?? [];
-        }
-        catch (Exception exception) when (exception is StartRefusedException or IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
-    }
 }

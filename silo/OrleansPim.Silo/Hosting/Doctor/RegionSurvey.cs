@@ -10,7 +10,6 @@ using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Settings;
-using OrleansPim.Silo.Vault;
 using OrleansPim.Stores.Sqlite;
 
 namespace OrleansPim.Silo.Hosting.Doctor;
@@ -66,11 +65,10 @@ internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions conf
             // The vault's list is the newer one if the regions were moved under a version that records no places.
             var intact = inVault.FirstOrDefault(one => one.Name == region.Name && one.IsFolderWithRegion);
             var place = recorded.FirstOrDefault(one => one.Name == region.Name);
-            var hasOwnPlace = place is { Kind: "azure" or "s3" } || place?.ToFolder() is { Path: not null };
             if (intact is not null && !situation.HasQuorum)
                 yield return (index, intact);
-            else if (hasOwnPlace && HasDefaultFolder(region))
-                yield return (index, place!);
+            else if (place is { HasOwnPlace: true } && HasDefaultFolder(region))
+                yield return (index, place);
         }
     }
 
@@ -86,6 +84,8 @@ internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions conf
             store = await StoreProbe.LookAsync(StoreOf(region), time, cancellationToken);
         var (condition, detail) = store switch
         {
+            StoreFinding.Missing when region.IsFolder && RegionVolumes.FindObstacle(settings.Node, region) is { } obstacle =>
+                (RegionCondition.Unreachable, obstacle),
             StoreFinding.Missing or StoreFinding.Empty => (RegionCondition.Lost, string.Empty),
             StoreFinding.Unreadable => (RegionCondition.Unreachable, await FindFailureAsync(region, cancellationToken)),
             _ => (RegionCondition.Unconfirmed, string.Empty),

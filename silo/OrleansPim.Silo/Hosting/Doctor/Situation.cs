@@ -1,4 +1,4 @@
-using OrleansPim.Silo.Vault;
+using OrleansPim.Silo.Regions;
 
 namespace OrleansPim.Silo.Hosting.Doctor;
 

@@ -18,23 +18,6 @@ internal sealed class Triage
     /// <summary>The step that stops the deployment, which has no command either.</summary>
     public const string StopText = "Stop the node, or all silos and gateways and the vault process.";
 
-    /// <summary>The loss that no evidence can show.</summary>
-    public const string UndetectedCopies =
-        "Copies of a quorum of regions from one moment cannot be recognized if the data folder is as old, or was lost. "
-        + "If you have put back such copies, run `pim recover begin` before phones connect.";
-
-    private const string RegionsFirst =
-        "First check that these are the node's settings, and mount any missing disk. Put back any region that was moved, and undelete any container "
-        + "(on Azure, az storage container restore): a region that returns loses less, and cannot be undeleted after these steps.";
-
-    private const string ListingClients =
-        "Phones with sync tokens keep the lost items. Clients that compare whole listings, such as vdirsyncer, delete them: export their data first.";
-
-    private const string LaterHolds =
-        "A phone that has seen a lost change may put its subscriber on hold later: `pim impact` lists them, and `pim subscriber accept-loss ID` lifts it.";
-
-    private const string LostHistory = "No current data. The older history that only the vault had stays lost.";
-
     private static readonly Step Start = new(StartText), Stop = new(StopText);
 
     private readonly Situation _found;
@@ -52,11 +35,11 @@ internal sealed class Triage
     private string Recreate => string.Concat(
         _found.Those(RegionCondition.Lost).Where(region => region is { Place: null, IsDeleted: true }).Select(region => $" --recreate {region.Name}"));
 
-    private string NewerThanRegions => $"The changes that the remaining regions lack. {ListingClients} {LaterHolds}"
-        + (Vault.Condition == VaultCondition.HasBackups
-            ? " The vault may have some of them: afterwards `pim vault forks` lists those subscribers, and `pim vault restore ID --only-missing`"
-                + " restores their missing items. In a cluster, send the first command to the vault process with --url."
-            : null);
+    private string NewerThanRegions => LossTexts.OfRegions(Vault);
+
+    // The loss that no evidence can show.
+    private string UndetectedCopies => "Copies of regions from one moment cannot be recognized if the data folder is as old, or was lost. "
+        + $"If you have put back such copies, run `{_lines.Pim("recover begin --hold-all")}{RecoveryKey}` before you start anything.";
 
     /// <summary>Decides.</summary>
     public static Verdict Decide(Situation found, CommandLines lines) =>
@@ -135,9 +118,9 @@ internal sealed class Triage
             "All regions are lost. The service does not start empty, because phones would then delete their own copies.",
             [Stop, new("Restore all subscribers from the vault:", _lines.RestoreAll() + Recreate + RecoveryKey), Start, Again])
         {
-            Safer = RegionsFirst,
+            Safer = LossTexts.RegionsFirst,
             Loses = StepLoss.NewerThanBackup,
-            Loss = $"The changes since {Vault.BackedUpAt:u}. {ListingClients}",
+            Loss = $"The changes since {Vault.BackedUpAt:u}. {LossTexts.Devices}",
         },
         VaultCondition.Unreachable => UnusableVault("No region has data, and the vault may contain subscribers."),
         VaultCondition.Unnamed when _found.Folder.HasServed => UnusableVault("All regions are lost, and the vault may contain subscribers."),
@@ -146,7 +129,7 @@ internal sealed class Triage
             "All regions are lost, and there is no backup. The service does not start empty, because phones would then delete the last copies.",
             [Stop, new("Start again. This keeps the keys, and creates accounts on hold until their devices' data is saved:", StartAgain()), Again])
         {
-            Safer = $"{RegionsFirst} Also look for the vault, and for copies of it or of the regions.",
+            Safer = $"{LossTexts.RegionsFirst} Also look for the vault, and for copies of it or of the regions.",
             Loses = StepLoss.Everything,
             Loss = "All accounts and passwords, and all data that is not on a device.",
         },
@@ -304,12 +287,26 @@ internal sealed class Triage
 
         if (_found.RecoveryRefusal is { } refusal)
             return ReplaceRegions($"The regions have no quorum, and a forced recovery is not possible. {refusal}");
-        return new(
-            VerdictKind.ForceRecovery,
-            "Too many regions are lost or outdated for a quorum, so no subscriber is served.",
-            [.. CreateLost(), Start, new("Continue from the remaining data. Subscribers who may lack changes stay on hold:", "pim recover begin"), Again])
-        { Safer = RegionsFirst, Loses = StepLoss.NewerThanRegions, Loss = NewerThanRegions };
+        const string Cause = "Too many regions are lost or outdated for a quorum, so no subscriber is served.";
+        return RequireVault(Cause) ?? new(VerdictKind.ForceRecovery, Cause, [Stop, .. CreateLost(), .. Recover()])
+        {
+            Safer = $"{LossTexts.RegionsFirst} {UndetectedCopies}",
+            Loses = StepLoss.NewerThanRegions,
+            Loss = NewerThanRegions,
+        };
     }
+
+    private Verdict? RequireVault(string cause) => Vault.Condition is VaultCondition.Unreachable or VaultCondition.Unnamed
+        ? UnusableVault($"{cause} The vault may have changes that the regions lack.")
+        : null;
+
+    private Step[] Recover() =>
+    [
+        new("Continue each subscriber from the newest data in the regions and the vault:", _lines.Pim("recover begin") + RecoveryKey),
+        Start,
+        new("Serve all subscribers. To see first what each may lack, run `pim recover`.", "pim recover --all --pause-listings"),
+        Again,
+    ];
 
     private Step[] CreateLost() =>
         Recreate.Length == 0 ? [] : [new("Only if they are permanently lost, create empty regions:", _lines.Pim("region init") + Recreate)];
@@ -342,12 +339,12 @@ internal sealed class Triage
         Again,
     ]);
 
-    private Verdict LiftHolds(string cause) => new(
-        VerdictKind.LiftHolds,
-        $"{cause} Subscribers who may lack changes are on hold.",
-        [Start, new("List what each subscriber may lack:", "pim recover"), new("Serve them all from the remaining data:", "pim recover --all"), Again])
+    private Verdict LiftHolds(string cause) => RequireVault(cause) ?? new(
+        VerdictKind.LiftHolds, $"{cause} Subscribers who may lack changes are on hold.", [Stop, .. Recover()])
     {
-        Safer = "First look for newer copies of the regions. If you find a quorum of them, stop all processes and put those in place: no data is lost.",
+        Safer = "First look for newer copies of the regions. If you find a quorum of them, stop all processes and put those in place: no data is lost. "
+            + (_found.Those(RegionCondition.Lost).Count > 0 ? "A missing region may be newer too, so mount any missing disk. " : string.Empty)
+            + UndetectedCopies,
         Loses = StepLoss.NewerThanRegions,
         Loss = NewerThanRegions,
     };
@@ -377,19 +374,19 @@ internal sealed class Triage
             VerdictKind.VaultLost,
             "The regions have all data, but the vault has lost its backups.",
             [Start, new("Back up all subscribers again:", "pim vault run"), Again])
-        { Safer = "First put back its folder of packs, if you can.", Loss = LostHistory },
+        { Safer = "First put back its folder of packs, if you can.", Loss = LossTexts.LostHistory },
         { Condition: VaultCondition.Missing } when _found.Folder.HadVault => new(
             VerdictKind.VaultLost,
             "The regions have all data, but the vault is gone, so nothing is backed up.",
             [Start, new("Only if it is permanently lost, start a new vault from the regions:", "pim vault run --new"), Again])
-        { Safer = "First mount its disk, or put it back.", Loss = LostHistory },
+        { Safer = "First mount its disk, or put it back.", Loss = LossTexts.LostHistory },
         _ => null,
     };
 
     private static Verdict AddSubscribers(DateTimeOffset since) => new(
         VerdictKind.AddSubscribers, $"The deployment was started again after a total loss, at {since:u}.", [Start, new(RecoveryReporter.AfterTotalLoss)]);
 
-    private static Verdict Healthy() => new(
+    private Verdict Healthy() => new(
         VerdictKind.Healthy,
         "The regions agree, and nothing shows a loss. The backups were not checked for damage.",
         [Start, new("For the health of the running service and of its backups, see:", "pim status")])

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Regions.Start;
@@ -16,6 +17,18 @@ internal sealed record NodeMemory(int Format, IReadOnlyList<string> Regions, Dat
 
     /// <summary>Each region's name, kind and location at the last start, without credentials; <see langword="null"/> if no start has recorded them.</summary>
     public IReadOnlyList<string>? Places { get; init; }
+
+    /// <summary>The mount point of each region's folder at the last start, by the folder; <see langword="null"/> if no start has recorded them.</summary>
+    public IReadOnlyDictionary<string, string>? Volumes { get; init; }
+
+    /// <summary>Returns this record with the present places and volumes, or this instance if it has them.</summary>
+    public NodeMemory WithPlaces(NodeOptions node)
+    {
+        List<string> places = [.. node.Regions.Select(region => $"{ListedRegion.Of(region)}")];
+        var volumes = RegionVolumes.Describe(node, Volumes);
+        var isCurrent = places.SequenceEqual(Places ?? []) && Volumes?.Count == volumes.Count && volumes.All(Volumes.Contains);
+        return isCurrent ? this : this with { Places = places, Volumes = volumes };
+    }
 
     /// <summary>Whether the settings name other regions, and not just the same in another order.</summary>
     public bool DiffersFrom(IReadOnlyList<string> names) => !Regions.ToHashSet(StringComparer.Ordinal).SetEquals(names);
@@ -45,6 +58,20 @@ internal sealed class NodeMemoryFile(string dataPath)
         catch (JsonException exception)
         {
             throw Unusable(exception);
+        }
+    }
+
+    /// <summary>Reads the record for its places. The start and the doctor report a file that cannot be used.</summary>
+    /// <returns>The record; <see langword="null"/> if there is no usable one.</returns>
+    public NodeMemory? TryRead()
+    {
+        try
+        {
+            return Read();
+        }
+        catch (Exception exception) when (exception is StartRefusedException or IOException or UnauthorizedAccessException)
+        {
+            return null;
         }
     }
 

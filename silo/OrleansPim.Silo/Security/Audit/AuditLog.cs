@@ -101,20 +101,49 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
     /// <exception cref="ReplicationException">The restore is incomplete.</exception>
     public static async Task BringBackAsync(DocumentPool documents, IReadOnlyList<AuditEntry> entries, CancellationToken cancellationToken)
     {
-        var page = AuditPage.Empty;
-        foreach (var entry in entries)
-        {
-            if (page.IsFull)
-            {
-                var full = page;
-                await PageOf(documents, full.Pages + 1).ChangeAsync(stored => stored.Entries.Count == 0 ? full : stored, cancellationToken);
-                page = full.Next();
-            }
+        var pages = ToPages(entries);
+        foreach (var full in pages.SkipLast(1))
+            await PageOf(documents, full.Pages + 1).ChangeAsync(stored => stored.Entries.Count == 0 ? full : stored, cancellationToken);
+        await NewestOf(documents).ChangeAsync(stored => stored.Last == 0 && pages[^1].Last > 0 ? pages[^1] : stored, cancellationToken);
+    }
 
-            page = page with { Entries = [.. page.Entries, entry] };
+    /// <summary>Replaces the whole log, from its newest page to its oldest. Only <see cref="AuditLogMerge"/> may call it.</summary>
+    /// <param name="documents">The registers.</param>
+    /// <param name="entries">All entries, oldest first.</param>
+    /// <param name="expected">The newest page as it was read.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="ReplicationException">An entry was added meanwhile, or the replacement is incomplete.</exception>
+    public static async Task ReplaceAsync(DocumentPool documents, IReadOnlyList<AuditEntry> entries, AuditPage expected, CancellationToken cancellationToken)
+    {
+        var pages = ToPages(entries);
+        var newest = pages[^1];
+        if (await NewestOf(documents).ChangeAsync(Replace, cancellationToken) is null)
+            throw new QuorumUnavailableException("An entry was added to the audit log while it was being merged with its backup.");
+        foreach (var full in pages.SkipLast(1).Reverse())
+        {
+            var page = PageOf(documents, full.Pages + 1);
+            await page.ChangeAsync(stored => stored.Entries.SequenceEqual(full.Entries) ? stored : full, cancellationToken);
         }
 
-        await NewestOf(documents).ChangeAsync(stored => stored.Last == 0 && page.Last > 0 ? page : stored, cancellationToken);
+        AuditPage? Replace(AuditPage stored)
+        {
+            if (stored.Entries.SequenceEqual(newest.Entries))
+                return stored;
+            return stored.LastHash == expected.LastHash ? newest : null;
+        }
+    }
+
+    private static List<AuditPage> ToPages(IReadOnlyList<AuditEntry> entries)
+    {
+        List<AuditPage> pages = [AuditPage.Empty];
+        foreach (var entry in entries)
+        {
+            if (pages[^1].IsFull)
+                pages.Add(pages[^1].Next());
+            pages[^1] = pages[^1] with { Entries = [.. pages[^1].Entries, entry] };
+        }
+
+        return pages;
     }
 
     private static SharedDocument<AuditPage> NewestOf(DocumentPool documents) => new(documents, "trust/orders/newest", AuditPage.Empty);

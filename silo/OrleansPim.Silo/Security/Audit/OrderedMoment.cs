@@ -29,11 +29,12 @@ internal static class OrderedMoment
     }
 
     /// <summary>Describes a restore from the vault for the audit log.</summary>
-    public static string DescribeVaultRestore(string? to, bool onlyMissing, bool fromFork)
+    public static string DescribeVaultRestore(string? to, bool onlyMissing, bool keepsPhotos, bool fromFork)
     {
         var when = string.IsNullOrEmpty(to) ? "last" : $"at {to}";
         if (fromFork)
             return $"restore the {(onlyMissing ? "missing " : "")}items of the forks in the vault{(string.IsNullOrEmpty(to) ? "" : $" {when}")}";
-        return onlyMissing ? $"bring back what is missing of what the vault had {when}" : $"make everything as the vault had it {when}";
+        var photos = keepsPhotos ? ", and keep newer photos" : string.Empty;
+        return onlyMissing ? $"bring back what is missing of what the vault had {when}" : $"make everything as the vault had it {when}{photos}";
     }
 }

@@ -225,6 +225,10 @@ internal sealed class AccountSteps(ModelledAccount account, SeededRandom random)
             return;
         (var sequence, Model) = random.Pick(_past);
         await account.Client.RestoreAsync(new RestoreRequest { Sequence = sequence, Order = new RequestId(NewId()) }, Stop);
+
+        // The owner confirms that the removed photos are not wanted.
+        if ((await account.Client.GetInfoAsync(ReadConsistency.Linearizable, Stop)).ListingPause is { } pause)
+            Assert.True(await account.Client.Access.ResumeListingsAsync(pause.Since, DeviceId.Administration, Stop));
     }
 
     private async Task CollectAsync()

@@ -374,7 +374,7 @@ internal sealed class AccessPlay(int seed)
                 await _world.Access.WithdrawAsync(withRecoveryCodes: false, Stop);
                 break;
             case AccessEvents.NewEpoch:
-                await CommitAsync((state, time) => LossDecider.Decide(state, state.Sequence, null, _world.NewRequest().Value, null, time));
+                await CommitAsync((state, time) => LossDecider.Decide(state, state.Sequence, null, _world.NewRequest().Value, null, time, paused: default));
                 break;
             default:
                 await CommitAsync(AccountDecider.DecideDeletion);

@@ -93,8 +93,8 @@ public sealed class OneTimeLinkTests
         Assert.NotNull(await world.Access.FindLinkAsync(open, CancellationToken.None));
 
         await world.Subscriber.Changes.RunAsync(
-            world.NewRequest(), DeviceId.Administration, (state, time) => LossDecider.Decide(state, state.Sequence, null, _cluster.Ids.NextId(), null, time),
-            CancellationToken.None);
+            world.NewRequest(), DeviceId.Administration,
+            (state, time) => LossDecider.Decide(state, state.Sequence, null, _cluster.Ids.NextId(), null, time, paused: default), CancellationToken.None);
         Assert.Null(await world.RedeemAsync(open));
     });
 

@@ -127,7 +127,7 @@ public sealed class PortalLinkTests
                 await _world.Access.WithdrawAsync(withRecoveryCodes: false, CancellationToken.None);
                 break;
             case "new epoch":
-                await CommitAsync((state, time) => LossDecider.Decide(state, state.Sequence, null, _cluster.Ids.NextId(), null, time));
+                await CommitAsync((state, time) => LossDecider.Decide(state, state.Sequence, null, _cluster.Ids.NextId(), null, time, paused: default));
                 break;
             case "address changed and changed back":
                 await SetAddressAsync("other@example.org");

@@ -180,7 +180,8 @@ public sealed class SchedulingHistoryTests
         _world.MailServer = _ => Task.FromResult(MailOutcome.Accepted);
 
         await new SubscriberWorld(_world.Cluster).Changes.RunAsync(
-            _world.NewId(), DeviceId.Administration, (state, time) => LossDecider.Decide(state, state.Sequence, null, _world.NewId().Value, null, time), Stop);
+            _world.NewId(), DeviceId.Administration,
+            (state, time) => LossDecider.Decide(state, state.Sequence, null, _world.NewId().Value, null, time, paused: default), Stop);
         _world.Activate("ann");
         await _world.SweepAsync(OutboxRules.LongestWait);
 

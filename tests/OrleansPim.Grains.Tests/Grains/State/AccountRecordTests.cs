@@ -8,6 +8,7 @@ using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Accounts;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
@@ -110,7 +111,8 @@ public sealed class AccountRecordTests
     [Fact]
     public void Largest_account_begins_a_new_epoch()
     {
-        var next = Apply(_largest, LossDecider.Decide(_largest, _largest.Sequence, _world.Ids.NextId(), _world.Ids.NextId(), recovery: null, Now));
+        var loss = LossDecider.Decide(_largest, _largest.Sequence, _world.Ids.NextId(), _world.Ids.NextId(), recovery: null, Now, ListingPauses.KnownGap);
+        var next = Apply(_largest, loss);
 
         Assert.Equal(FormerEpochs + 2, next.Stored.FormerLives.Count);
     }

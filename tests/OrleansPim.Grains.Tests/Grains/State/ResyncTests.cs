@@ -148,7 +148,8 @@ public sealed class ResyncTests
                     break;
                 case 4 when _isComplete:
                     var state = _world.State;
-                    _world.Take(LossDecider.Decide(state, state.Sequence, null, _world.Ids.NextId(), recovery: null, _world.Now), NewId(_world));
+                    var loss = LossDecider.Decide(state, state.Sequence, null, _world.Ids.NextId(), recovery: null, _world.Now, paused: default);
+                    _world.Take(loss, NewId(_world));
                     break;
                 case 5 when _isComplete && seed % 3 == 0:
                     var forgotten = new TombstonesForgotten { Key = Collection.Stored.Key, ThroughSequence = _token.Since };

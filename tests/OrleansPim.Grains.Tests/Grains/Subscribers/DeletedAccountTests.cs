@@ -89,6 +89,7 @@ public sealed class DeletedAccountTests
         ["RevertRelease"] = () => Ann.RevertReleaseAsync(new RevertRequest { Release = "0.9" }, Stop),
         ["Resync"] = () => Ann.ResyncAsync(ResyncTags.Renew, Stop),
         ["ChangeAccount"] = () => Ann.ChangeAccountAsync(Id, new SetPlan(new AccountPlan { Name = "S" }), Stop),
+        ["ResumeListings"] = () => Ann.ResumeListingsAsync(default, Phone, Stop),
         ["SettleDeletions"] = () => Ann.SettleDeletionsAsync(Id, Phone, [1], isOnPurpose: true, Stop),
         ["ClaimDeletions"] = () => Ann.ClaimDeletionsAsync(Id, [1], Stop),
         ["ClaimRollback"] = () => Ann.ClaimRollbackAsync(Id, Stop),
@@ -170,6 +171,7 @@ public sealed class DeletedAccountTests
         ["AcceptLoss"] = () => ThrowsAsync(InvalidReason.NotHeld, () => Ann.AcceptLossAsync(Stop)),
         ["AcceptLossFrom"] = () => ThrowsAsync(InvalidReason.NotHeld, () => Ann.AcceptLossAsync("history", Stop)),
         ["Release"] = () => ThrowsAsync(InvalidReason.NotHeld, () => Ann.ReleaseAsync(Stop)),
+        ["ReleaseAndPause"] = () => ThrowsAsync(InvalidReason.NotHeld, () => Ann.ReleaseAndPauseAsync(Stop)),
 
         // It only removes access. A revocation that was accepted during a hold must commit, or no later call could succeed.
         ["RevokeDevice"] = async () => Assert.False(await Ann.RevokeDeviceAsync(Id, Phone, Stop)),
@@ -238,7 +240,7 @@ public sealed class DeletedAccountTests
         string[] ofOthers =
         [
             "UndoShared", "FindByAddress", "GetStanding", "GetReleases", "PreviewLoss", "AcceptLoss", "AcceptLossFrom", "Release", "PublishProfile",
-            "FindLink", "OpenCalendarLink", "OpenInvitation",
+            "FindLink", "OpenCalendarLink", "OpenInvitation", "ReleaseAndPause",
         ];
         await FillAsync();
         await Ann.ChangeAccountAsync(Id, new SuspendAccount(new AccountSuspension(DateTimeOffset.UnixEpoch, "olga", IsByProgram: false)), Stop);

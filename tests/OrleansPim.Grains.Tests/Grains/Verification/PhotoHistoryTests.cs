@@ -1,6 +1,5 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
-using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Items;
@@ -50,9 +49,8 @@ public sealed class PhotoHistoryTests
 
         Assert.Equal(1 + (2 * Quota / Photo), Stored().Count);
         Assert.False((await new MissingDataSearch(Settings) { HistoryLimit = Quota }.FindAsync(Keys.Id, includesPast: true, Stop))!.IsAny);
-        var refusal = await Assert.ThrowsAsync<InvalidException>(() => _world.HistoryRestore.RunAsync(new RestoreRequest { Sequence = first.Sequence }, Stop));
-        Assert.Contains("restore single collections", refusal.Message, StringComparison.Ordinal);
-        await _world.HistoryRestore.RunAsync(new RestoreRequest { Sequence = first.Sequence, Collection = CollectionId.Contacts }, Stop);
+        var result = await _world.HistoryRestore.RunAsync(new RestoreRequest { Sequence = first.Sequence }, Stop);
+        Assert.Equal(["a.jpg"], result.Expired!.Names);
         var state = await _world.Ledger.ReadAsync(ReadConsistency.Linearizable, Stop);
         Assert.Equal(Photo, state.FindCollection(CollectionId.Contacts)!.Items.Find("bob")!.Length);
     });

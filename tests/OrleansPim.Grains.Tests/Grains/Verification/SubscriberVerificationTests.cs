@@ -146,9 +146,12 @@ public sealed class SubscriberVerificationTests
         await NewGarbage(world).CollectAsync(SubscriberId.Parse("ann"), TimeSpan.Zero, Stop);
         var historyRestore = new HistoryRestore(world.Ledger, world.Changes, new ContentChunks(world.Ledger.Blobs));
 
+        var result = await historyRestore.RunAsync(new Contracts.Subscribers.RestoreRequest { Sequence = before }, Stop);
         var refused = await Assert.ThrowsAsync<InvalidException>(
-            () => historyRestore.RunAsync(new Contracts.Subscribers.RestoreRequest { Sequence = before }, Stop));
+            () => historyRestore.RunAsync(new Contracts.Subscribers.RestoreRequest { Sequence = before, Collection = CollectionId.Photos }, Stop));
 
+        Assert.Equal((0, 1, "a.jpg"), (result.Restored, result.Removed, Assert.Single(result.Expired!.Names)));
+        Assert.Null((await world.InspectAsync()).FindCollection(CollectionId.Photos)!.Items.Find("a.jpg"));
         Assert.Equal(InvalidReason.ContentMissing, refused.Reason);
     });
 

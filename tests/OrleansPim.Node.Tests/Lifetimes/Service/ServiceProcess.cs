@@ -47,7 +47,7 @@ internal sealed class ServiceProcess : IAsyncDisposable
     {
         try
         {
-            await Node.StartAsync(CancellationToken.None);
+            await Node.StartAsync(Node.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
             _hasStarted = true;
             await Node.WaitAsync();
         }

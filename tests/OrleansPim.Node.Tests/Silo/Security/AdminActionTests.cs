@@ -64,6 +64,7 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
         new("POST /accept-loss", "accept the loss of what is missing", Body: List),
         new("POST /restore", "bring back what is missing of everything since 1", "?to=1&onlyMissing=true", List),
         new("POST /revert", "undo what release 9.9 changed", "?release=9.9", List),
+        new("POST /resume-listings", "resume the listings, so that devices delete what the account lacks", Body: List),
         new("POST /resync", "make all devices download contacts, calendars and photos again", "?photos=true", List),
         new("PUT /vault/recovery-key", "lock the keys and secrets in the vault with another recovery key", Body: """{"id":"x","text":"x"}"""),
         new("POST /compaction", "rewrite the files of the folder regions"),

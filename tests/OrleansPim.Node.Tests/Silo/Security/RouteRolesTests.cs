@@ -84,6 +84,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "POST /admin/reissue-links: operator",
         "POST /admin/resize: operator",
         "POST /admin/restore: operator",
+        "POST /admin/resume-listings: operator",
         "POST /admin/resync: operator",
         "POST /admin/revert: operator",
         "POST /admin/rollout/abort: operator",

@@ -66,7 +66,7 @@ internal sealed record InjectedFindings(string Kind, string Urgency, Func<Status
         new("rotation-unfinished", "warning", view => view with { IsRotating = true }),
         Vault("vault-forked", "now", vault => vault with { Forked = 1 }),
         Vault("vault-differs", "now", vault => vault with { Differing = 1 }),
-        Vault("vault-damaged", "now", vault => vault with { Damaged = 1 }),
+        Vault("vault-damaged", "warning", vault => vault with { Damaged = 1 }),
         Vault("vault-unsealed", "now", vault => vault with { Unsealed = 1 }),
         Vault("orders-cut", "now", vault => vault with { IsAuditLogCut = true }),
         Vault("pruning-check-failed", "now", vault => vault with { HasPruningFailedCheck = true }),

@@ -120,7 +120,8 @@ public sealed class RegionResizerTests
         Assert.All(world.Stores, store => Assert.True(store.Peek(StoreMarker.Key)!.Value.Content.Span[4] > 4));
 
         uint ReaderWithoutFinalizing() =>
-            ConfigurationMessage.Parser.ParseFrom((process.Supervisor.Configuration! with { RequiresReader6 = false }).ToBytes()).MinimumReader;
+            ConfigurationMessage.Parser.ParseFrom((process.Supervisor.Configuration! with { RequiresReader6 = false, RequiresReader7 = false }).ToBytes())
+                .MinimumReader;
     }
 
     [Fact]

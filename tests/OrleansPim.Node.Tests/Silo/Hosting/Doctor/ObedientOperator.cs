@@ -178,7 +178,7 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
         }
 
         // A data folder that is as old as the regions vouches for them, so only the device shows the loss.
-        if (sync.Code == 503 && @case.Disaster.Folder == Fate.Old && _transcript.ToString().Contains("accept-loss ID` lifts", StringComparison.Ordinal))
+        if (sync.Code == 503 && @case.Disaster.Folder == Fate.Old && _transcript.ToString().Contains("on hold later", StringComparison.Ordinal))
         {
             Assert.Contains("ann", (await site.RunAsync("pim impact")).Output, StringComparison.Ordinal);
             await RunAsync("pim subscriber accept-loss ann");

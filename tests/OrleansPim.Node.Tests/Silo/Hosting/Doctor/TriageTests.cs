@@ -35,16 +35,16 @@ public sealed class TriageTests
     // The lost changes are in the vault's valid history. The fork is the history of the remaining regions, which lacks them.
     [Theory]
     [InlineData(nameof(VerdictKind.ForceRecovery)), InlineData(nameof(VerdictKind.LiftHolds)), InlineData(nameof(VerdictKind.Quarantine))]
-    public void Items_that_the_regions_lack_are_restored_from_the_valid_history_if_there_is_a_vault(string kind)
+    public void Vault_is_used_before_any_hold_is_lifted_and_bounds_the_announced_loss(string kind)
     {
         var rows = Disaster.All.Where(row => row.PredictVerdict().Kind == Enum.Parse<VerdictKind>(kind)).ToList();
 
         Assert.Contains(rows, row => row.Vault != Fate.Lost);
         Assert.All(rows, row =>
         {
-            var loss = row.PredictVerdict().Loss;
-            Assert.Equal(row.Vault != Fate.Lost, loss.Contains("`pim vault restore ID --only-missing`", StringComparison.Ordinal));
-            Assert.DoesNotContain("--from-fork", loss, StringComparison.Ordinal);
+            var verdict = row.PredictVerdict();
+            Assert.Equal(row.Vault != Fate.Lost, verdict.Loss.StartsWith("The changes since", StringComparison.Ordinal));
+            Assert.Matches(@"(?s)\n  pim recover begin --vault .*\n  pim recover --all --pause-listings", verdict.ToText());
         });
     }
 
@@ -59,7 +59,7 @@ public sealed class TriageTests
     [Fact]
     public void Old_regions_are_served_only_with_an_announced_loss_or_a_warning_that_it_cannot_be_detected() =>
         Assert.All(Disaster.All.Where(row => row.Count(Fate.Intact) == 0 && row.PredictVerdict().Kind is VerdictKind.Healthy or VerdictKind.Rebuild), row =>
-            Assert.True(row.IsUndetectable && row.PredictVerdict().Safer == Triage.UndetectedCopies));
+            Assert.True(row.IsUndetectable && row.PredictVerdict().Safer!.Contains("recover begin --hold-all", StringComparison.Ordinal)));
 
     [Fact]
     public void Region_that_cannot_be_read_is_never_given_up() => Assert.All(Disaster.All.Where(row => row.Alpha == Fate.Lost), row =>
@@ -98,8 +98,9 @@ public sealed class TriageTests
         var found = new Disaster(Change.None, Fate.Lost, Fate.Lost, Fate.Lost).Predict();
         found = found with { Regions = [.. found.Regions.Select(region => region with { Place = null, IsDeleted = region.Name != "beta" })] };
 
-        Assert.Contains("  pim vault restore --all --data /data --recreate alpha --recreate gamma", Triage.Decide(found, Lines with { Vault = null }).ToText(),
-            StringComparison.Ordinal);
+        var text = Triage.Decide(found, Lines with { Vault = null }).ToText();
+
+        Assert.Contains("  pim vault restore --all --pause-listings --data /data --recreate alpha --recreate gamma", text, StringComparison.Ordinal);
     }
 
     private static bool HasNoRegion(Disaster row) => row.Count(Fate.Lost) == 3 && !row.RemembersOtherRegions;

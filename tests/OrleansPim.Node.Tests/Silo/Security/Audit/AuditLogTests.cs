@@ -126,6 +126,26 @@ public sealed class AuditLogTests
         Assert.Equal(1, meters.Read("pim.orders.cuts"));
     }
 
+    [Theory, InlineData(1), InlineData(AuditPage.MaximumCount + 3)]
+    public async Task Merge_puts_the_entries_that_only_the_backup_has_before_the_later_ones(int lost)
+    {
+        await AddAsync(NewOrder("common"));
+        var backup = (await _cluster.DriveAsync(_trail.ReadAsync(null, CancellationToken.None))).Entries.ToList();
+        for (var number = 1; number <= lost; number++)
+            backup.Add(AuditEntry.After(backup[^1].Hash, backup.Count + 1, NewOrder($"lost {number}")));
+        await AddAsync(NewOrder("later"));
+
+        var copied = await _cluster.DriveAsync(AuditLogMerge.RunAsync(_documents, backup, CancellationToken.None));
+        var copiedAgain = await _cluster.DriveAsync(AuditLogMerge.RunAsync(_documents, backup, CancellationToken.None));
+
+        var findings = await VerifyAsync(NewTrail(NewDocuments()), new AuditCheckpoint(backup.Count, backup[^1].Hash));
+        var newest = (await _cluster.DriveAsync(_trail.ReadAsync(null, CancellationToken.None))).Entries[^1];
+        Assert.Equal(backup[1..], copied);
+        Assert.Empty(copiedAgain);
+        Assert.Empty(findings.Problems);
+        Assert.Equal((lost + 2L, "later"), (newest.Number, newest.Read()!.What));
+    }
+
     private static AuditRecord NewOrder(string what) => new(Guid.CreateVersion7(), default, "ann", OperatorRole.Support, what, "POST /", Why: null, For: []);
 
     private DocumentPool NewDocuments() =>

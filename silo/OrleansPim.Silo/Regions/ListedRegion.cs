@@ -2,7 +2,7 @@ using OrleansPim.Silo.Settings;
 using OrleansPim.Stores.Azure;
 using OrleansPim.Stores.S3;
 
-namespace OrleansPim.Silo.Vault;
+namespace OrleansPim.Silo.Regions;
 
 /// <summary>A region as the vault records it, without any credential.</summary>
 /// <param name="Name">Its name.</param>
@@ -26,6 +26,9 @@ internal sealed record ListedRegion(string Name, string Kind, string Location)
 
     /// <summary>The settings of a folder; <see langword="null"/> for other storage, which needs a credential.</summary>
     public RegionOptions? ToFolder() => Kind == Folder ? new RegionOptions { Name = Name, Path = Path.IsPathRooted(Location) ? Location : null } : null;
+
+    /// <summary>Whether it is known to be elsewhere than in the default folder.</summary>
+    public bool HasOwnPlace => Kind is "azure" or "s3" || ToFolder() is { Path: not null };
 
     /// <summary>Whether it is a folder outside the default place, and this machine has a region there.</summary>
     public bool IsFolderWithRegion => ToFolder() is { Path: { } path } && HasRegion(path);

@@ -1,0 +1,44 @@
+using System.Globalization;
+
+namespace OrleansPim.Client.Administration;
+
+/// <summary>Tells operators about paused listings, and about the photos that a restore affects.</summary>
+internal static class PauseText
+{
+    /// <summary>Follows an accepted loss.</summary>
+    public const string AfterLoss = $"After a loss, listings are paused, so that devices without sync tokens delete nothing. {Remedy}";
+
+    private const string Remedy =
+        "Uploads continue. The owner saves the devices' data and confirms that in the portal, or you run: pim subscriber resume-listings ID";
+
+    /// <summary>Follows a recovery or a full restore.</summary>
+    /// <param name="subscribers">The number of subscribers who continue in a new epoch.</param>
+    /// <param name="pausesListings">Whether the command had <c>--pause-listings</c>.</param>
+    public static string OfRecovery(long subscribers, bool pausesListings) => pausesListings
+        ? $"Accounts whose listings are paused, so that devices without sync tokens delete nothing: {Count(subscribers)}. {Remedy}"
+        : "Without --pause-listings, a client that compares listings, such as vdirsyncer, deletes any contacts and events that were lost unnoticed. "
+            + $"Listings are paused only for photos, and for accounts that are known to lack changes. {Remedy}";
+
+    /// <summary>Follows a restore of one subscriber; empty if it removed no photo and left out no item.</summary>
+    public static IEnumerable<string> OfRestore(string id, long to, int removedPhotos, ExpiredItems? expired, bool isDryRun)
+    {
+        if (removedPhotos > 0)
+        {
+            yield return isDryRun
+                ? $"Newer photos that would be removed: {Count(removedPhotos)}. Add --keep-photos to keep them."
+                : $"Newer photos removed: {Count(removedPhotos)}. The listings of photos are paused, so that devices keep their originals. {Remedy}";
+        }
+
+        if (expired is null)
+            yield break;
+        var names = string.Join(", ", expired.Count > expired.Names.Count ? expired.Names.Append("...") : expired.Names);
+        yield return $"Items left out, because the regions no longer have their content: {Count(expired.Count)} ({names}).";
+        yield return FormattableString.Invariant($"The backup may have them: pim vault restore {id} --to {to} --only-missing");
+    }
+
+    /// <inheritdoc cref="OfRestore(string, long, int, ExpiredItems?, bool)"/>
+    public static IEnumerable<string> OfRestore(RestoreReport report, bool isDryRun) =>
+        OfRestore(report.Id, report.To, report.RemovedPhotos, report.Expired, isDryRun);
+
+    private static string Count(long number) => number.ToString("N0", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,21 @@
+namespace OrleansPim.Contracts.Subscribers;
+
+/// <summary>The methods of <see cref="ISubscriberGrain"/> that protect devices without sync tokens. They throw as that interface documents.</summary>
+[Alias("pim.IListingPauseGrain")]
+public interface IListingPauseGrain : IGrainWithStringKey
+{
+    /// <summary>Lifts the hold like <see cref="ISubscriberGrain.ReleaseAsync"/>, and always pauses <see cref="PausedListings.Items"/> too.</summary>
+    /// <inheritdoc cref="ISubscriberGrain.AcceptLossAsync(CancellationToken)"/>
+    [Alias("ReleaseAndPause")]
+    Task<SubscriberHold> ReleaseAndPauseAsync(CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This implementation does not pause listings.");
+
+    /// <summary>Ends a <see cref="ListingPause"/>. Devices then delete what the account lacks. Safe to repeat.</summary>
+    /// <param name="since">The <see cref="ListingPause.Since"/> of the pause that the caller has seen. A later pause continues.</param>
+    /// <param name="by">A device that owns the account, or <see cref="DeviceId.Administration"/> for an operator.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>Whether no listing is paused now.</returns>
+    [Alias("ResumeListings")]
+    Task<bool> ResumeListingsAsync(DateTimeOffset since, DeviceId by, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This implementation does not pause listings.");
+}

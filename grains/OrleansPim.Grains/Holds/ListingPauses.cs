@@ -1,0 +1,72 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Holds;
+
+/// <summary>Begins, applies and ends an account's <see cref="ListingPause"/> (rule L11). Pure.</summary>
+/// <remarks>
+/// A sync token shows that a device has seen lost entries. A device without one cannot show that, and deletes whatever a listing lacks. The pause is part of
+/// the account record, and is committed no later than the entry that causes it. So every state that lacks the items also refuses the listing.
+/// </remarks>
+internal static class ListingPauses
+{
+    /// <summary>For an account that is known to lack changes.</summary>
+    public const PausedListings KnownGap = PausedListings.Photos | PausedListings.Items | PausedListings.Collections;
+
+    /// <summary>For a restore that removes photos.</summary>
+    public const PausedListings RemovedPhotos = PausedListings.Photos | PausedListings.PhotoChanges;
+
+    /// <summary>For an account that may lack its last changes. Photo apps always pause, because they never send a photo twice.</summary>
+    /// <param name="pausesItems">Whether the operator has chosen to protect the other devices too.</param>
+    public static PausedListings OfPossibleGap(bool pausesItems) => pausesItems ? PausedListings.Photos | PausedListings.Items : PausedListings.Photos;
+
+    /// <summary>The pause; <see langword="null"/> if there is none.</summary>
+    public static ListingPause? Find(SubscriberState state) => state.Stored is { ListingPause: { } stored, Deletion: null }
+        ? new ListingPause(StateViews.ToTime(stored.SinceUnixMs), (PausedListings)stored.Listings)
+        : null;
+
+    /// <summary>Whether all of these listings are paused.</summary>
+    public static bool Includes(SubscriberState state, PausedListings listings) => Find(state)?.Listings.HasFlag(listings) == true;
+
+    /// <summary>Begins a pause in a copy of the account record. It includes an earlier pause, and a confirmation of that one does not end it.</summary>
+    public static void Begin(StoredSubscriber record, PausedListings listings, long unixMilliseconds)
+    {
+        var earlier = record.ListingPause ?? new StoredListingPause();
+        record.ListingPause = new StoredListingPause
+        {
+            SinceUnixMs = Math.Max(unixMilliseconds, earlier.SinceUnixMs + 1),
+            Listings = earlier.Listings | (int)listings,
+        };
+    }
+
+    /// <summary>Checks a listing, a query or a sync without a token.</summary>
+    /// <exception cref="UnavailableException">It is paused for the caller.</exception>
+    public static void CheckListing(SubscriberState state, CollectionId collection)
+    {
+        if (Find(state)?.Covers(collection.Kind) == true && IsDeviceCalling())
+            throw UnavailableException.OfPausedListing();
+    }
+
+    /// <summary>Checks a sync with a token.</summary>
+    /// <exception cref="UnavailableException">It is paused for the caller.</exception>
+    public static void CheckChanges(SubscriberState state, CollectionId collection)
+    {
+        if (collection.Kind == CollectionKind.Photos && Includes(state, PausedListings.PhotoChanges) && IsDeviceCalling())
+            throw UnavailableException.OfPausedListing();
+    }
+
+    /// <inheritdoc cref="IListingPauseGrain.ResumeListingsAsync"/>
+    public static Decision<bool> DecideResume(SubscriberState state, DateTimeOffset since)
+    {
+        if (Find(state) is not { } pause)
+            return Decision<bool>.Nothing(true) with { NeedsOwner = true };
+        if (pause.Since != since)
+            return Decision<bool>.Nothing(false) with { NeedsOwner = true };
+        var record = AccountRecord.Copy(state);
+        record.ListingPause = null;
+        return Decision<bool>.Commit(AccountRecord.ToEntry(record, RequestKind.Access), _ => true) with { NeedsOwner = true };
+    }
+
+    // A person's browser, an import and the service's own work keep no copy that a listing could delete.
+    private static bool IsDeviceCalling() => CallContext.Current is { Credential: not null, IsForPerson: false };
+}

@@ -1,0 +1,24 @@
+namespace OrleansPim.Silo.Hosting.Doctor;
+
+/// <summary>What the doctor says about steps that lose data.</summary>
+internal static class LossTexts
+{
+    public const string RegionsFirst =
+        "First check that these are the node's settings, and mount any missing disk. Put back any region that was moved, and undelete any container "
+        + "(on Azure, az storage container restore): a region that returns loses less, and cannot be undeleted after these steps.";
+
+    public const string Devices =
+        "Devices keep their copies: in each account that may lack changes, listings without a sync token pause until its owner confirms.";
+
+    public const string LostHistory = "No current data. The older history that only the vault had stays lost.";
+
+    private const string LaterHolds = "A phone that has seen a lost change may put its subscriber on hold later: `pim impact` then prints the command.";
+
+    /// <summary>The loss of a forced recovery.</summary>
+    public static string OfRegions(VaultEvidence vault)
+    {
+        var hasBackups = vault is { Condition: VaultCondition.HasBackups, IsForeign: false };
+        var since = hasBackups ? FormattableString.Invariant($" since {vault.BackedUpAt:u}") : string.Empty;
+        return $"The changes{since} that the remaining regions lack. {Devices} {LaterHolds}";
+    }
+}

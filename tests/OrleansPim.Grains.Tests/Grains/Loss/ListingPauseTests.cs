@@ -1,0 +1,106 @@
+using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Items;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Contracts.Sync;
+using OrleansPim.TestKit;
+using OrleansPim.Tests.Grains.State;
+
+namespace OrleansPim.Tests.Grains.Loss;
+
+/// <summary>Goal: no listing makes a device delete what the account may have lost (rule L11). Method: a phone's calls after losses and restores.</summary>
+public sealed class ListingPauseTests
+{
+    private readonly HeldAccount _ann = new();
+
+    private static CancellationToken Stop => CancellationToken.None;
+
+    [Fact]
+    public Task Known_gap_pauses_listings_but_neither_changes_nor_syncs_with_a_token() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        await LoseAsync();
+        var info = await _ann.ReadInfoAsync();
+
+        var phone = _ann.CallAsPhone();
+        var change = await phone.ChangeAsync(_ann.NewChange(StateWorld.NewContact("eve")), Stop);
+        var delta = await phone.SyncAsync(new SyncRequest { Collection = CollectionId.Contacts, Since = info.Sequence, Epoch = info.Epoch }, Stop);
+        var firstSync = await Record.ExceptionAsync(() => phone.SyncAsync(new SyncRequest { Collection = CollectionId.Contacts, Since = 0 }, Stop));
+
+        Assert.True(change.IsCommitted);
+        Assert.Single(delta!.Changes);
+        Assert.True(firstSync is UnavailableException { IsListingPaused: true });
+        Assert.Equal(PausedListings.Photos | PausedListings.Items, await FindPausedAsync());
+    });
+
+    [Theory, InlineData(false, PausedListings.Photos), InlineData(true, PausedListings.Photos | PausedListings.Items)]
+    public Task Possible_gap_pauses_photos_and_what_the_operator_chooses(bool pausesItems, PausedListings expected) => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        _ann.BeginRecovery();
+
+        var grain = _ann.NewGrain();
+        await (pausesItems ? grain.ReleaseAndPauseAsync(Stop) : grain.ReleaseAsync(Stop));
+
+        Assert.Equal(expected, await FindPausedAsync());
+    });
+
+    [Fact]
+    public Task Confirmation_ends_only_the_pause_that_it_names() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        var first = await LoseAsync();
+        var second = await LoseAsync();
+
+        Assert.False(await _ann.NewGrain().ResumeListingsAsync(first.Since, DeviceId.Administration, Stop));
+        Assert.NotEqual(PausedListings.None, await FindPausedAsync());
+        Assert.True(await _ann.NewGrain().ResumeListingsAsync(second.Since, DeviceId.Administration, Stop));
+        Assert.Equal(PausedListings.None, await FindPausedAsync());
+    });
+
+    [Theory, InlineData(false, 1, PausedListings.Photos), InlineData(true, 0, PausedListings.None)]
+    public Task Restore_pauses_photos_if_it_removes_some(bool keepsPhotos, int removed, PausedListings expected) => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        var before = await _ann.ReadInfoAsync();
+        await _ann.PutPhotoAsync("new.jpg");
+        var withPhoto = await _ann.ReadInfoAsync();
+
+        var result = await _ann.NewGrain().RestoreAsync(new RestoreRequest { Sequence = before.Sequence, KeepsNewerPhotos = keepsPhotos }, Stop);
+
+        Assert.Equal((removed, removed), (result.Removed, result.RemovedPhotos));
+        Assert.Equal(expected, await FindPausedAsync());
+        var request = new SyncRequest { Collection = CollectionId.Photos, Since = withPhoto.Sequence, Epoch = withPhoto.Epoch };
+        var refusal = await Record.ExceptionAsync(() => _ann.CallAsPhone().SyncAsync(request, Stop));
+        Assert.Equal(!keepsPhotos, refusal is UnavailableException { IsListingPaused: true });
+    });
+
+    private async Task<ListingPause> LoseAsync()
+    {
+        var grain = _ann.NewGrain();
+        await _ann.HoldAsync(grain);
+        await grain.AcceptLossAsync(Stop);
+        return (await _ann.ReadInfoAsync()).ListingPause!;
+    }
+
+    private async Task<PausedListings> FindPausedAsync()
+    {
+        var photos = await IsPausedAsync(CollectionId.Photos) ? PausedListings.Photos : PausedListings.None;
+        var items = await IsPausedAsync(CollectionId.Contacts) ? PausedListings.Items : PausedListings.None;
+        return photos | items;
+    }
+
+    private async Task<bool> IsPausedAsync(CollectionId collection)
+    {
+        try
+        {
+            Assert.NotNull(await _ann.CallAsPhone().ListAsync(new ListRequest { Collection = collection }, Stop));
+            return false;
+        }
+        catch (UnavailableException exception) when (exception.IsListingPaused)
+        {
+            return true;
+        }
+    }
+}
