@@ -22,6 +22,7 @@ internal static class HistoryChoices
         var changed = state.Devices.Values.Select(device => Math.Max(device.LastChangedUnixMs, device.CreatedUnixMs)).DefaultIfEmpty().Max();
         var when = changed == 0 ? "time of last change unknown" : $"last changed about {DateTimeOffset.FromUnixTimeMilliseconds(changed):u}";
         var where = history.Regions.Count == 0 ? "not complete in any single region" : $"in {string.Join(", ", history.Regions)}";
-        return string.Create(CultureInfo.InvariantCulture, $"{history.Name} has {history.End.Sequence:N0} entries and {state.ItemCount:N0} items, {when}, {where}");
+        return string.Create(
+            CultureInfo.InvariantCulture, $"{history.Name} has {history.End.Sequence:N0} entries and {state.ItemCount:N0} items, {when}, {where}");
     }
 }

@@ -20,6 +20,14 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
     /// <summary>This many unauthenticated packs are compared with what is restored.</summary>
     private const int MaximumCompared = 20;
 
+    /// <summary>The time of the last usable pack before the first unusable one; <see langword="null"/> if there is no such pack.</summary>
+    public DateTimeOffset? CompleteUntil { get; init; }
+
+    /// <summary>The <see cref="Gaps"/>, and the period that they concern. An account whose newest changes were in a lost pack shows no gap itself.</summary>
+    public IEnumerable<string> Sentences => CompleteUntil is { } time
+        ? Gaps.Append(FormattableString.Invariant($"Any account may lack changes since {time:u}, or from the backup run of that time."))
+        : Gaps;
+
     /// <summary>Examines a vault.</summary>
     /// <param name="store">The vault.</param>
     /// <param name="vault">Its reader, which nothing else uses meanwhile.</param>
@@ -48,7 +56,9 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
         if (newer is not null)
             gaps.Add(newer);
         var unsealed = await VaultInventory.FindUnsealedAsync(store, vault.View.Seals, findings.Unsealed.Select(pack => pack.Pack), cancellationToken);
-        return new VaultAudit(await FindNewestBackupAsync(vault, startedAt, cancellationToken) ?? (newest?.Name ?? findings.Newest)?.Time, gaps, unsealed);
+        var asOf = await FindNewestBackupAsync(vault, startedAt, cancellationToken) ?? (newest?.Name ?? findings.Newest)?.Time;
+        var lost = findings.Unusable.Concat(missing.Select(name => $"{name}"));
+        return new VaultAudit(asOf, gaps, unsealed) { CompleteUntil = gaps.Count > 0 ? await FindLastBeforeAsync(vault, lost, cancellationToken) : null };
     }
 
     /// <summary>Adds the gaps that only another process of the restore has seen.</summary>
@@ -64,6 +74,12 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
         }
 
         return this with { Gaps = gaps };
+    }
+
+    private static async Task<DateTimeOffset?> FindLastBeforeAsync(VaultReader vault, IEnumerable<string> packs, CancellationToken cancellationToken)
+    {
+        var first = packs.Min(pack => PackName.TryParse(pack, out var name) ? name.Time : (DateTimeOffset?)null);
+        return first is { } time ? (await ListBackwardsAsync(vault, time, cancellationToken).FirstOrDefaultAsync(cancellationToken))?.Name.Time : null;
     }
 
     // The usable packs up to a time, newest first.

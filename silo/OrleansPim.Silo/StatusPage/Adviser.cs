@@ -169,8 +169,8 @@ internal static class Adviser
             yield return late;
         if (vault.RehearsedWithin > RehearsalDeadline || vault.SinceRehearsal > TimeSpan.FromDays(1) + (MissedRuns * vault.Interval))
             yield return VaultNotRehearsed.Report(
-                $"Restore tests are overdue: none has run for {Ages.Duration(vault.SinceRehearsal)}, and not all subscribers were tested within "
-                + $"{Ages.Duration(vault.RehearsedWithin)}.");
+                $"Restore tests are overdue: the last one ran {Ages.Duration(vault.SinceRehearsal)} ago, and a round over all subscribers takes "
+                + $"{Ages.Duration(vault.RehearsedWithin)} so far.");
         if (vault.SinceVerification > (1.1 * vault.VerificationInterval) + (2 * vault.Interval))
             yield return VaultNotVerified.Report($"Some backup files have not been verified for {Ages.Duration(vault.SinceVerification)}.");
         if (vault.OverdueErasures > 0)

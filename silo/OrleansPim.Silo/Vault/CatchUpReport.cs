@@ -52,7 +52,7 @@ internal sealed class CatchUpReport(TextWriter console)
     /// <summary>Prints the totals, and how recent the vault is.</summary>
     public void End(VaultAudit audit)
     {
-        foreach (var gap in audit.Gaps)
+        foreach (var gap in audit.Sentences)
             Tell(gap);
         if (UnsealedFiles.Describe(audit.Unsealed) is { } unsealed)
             _console.WriteLine(unsealed);

@@ -59,7 +59,7 @@ internal sealed class RestoreAllReport(TextWriter console)
     /// <summary>The data that was not restored; empty if the restore is complete.</summary>
     public static string DescribeLacks(VaultAudit audit, RestoreState state, IReadOnlyList<string> lacks, NodeOptions node)
     {
-        var lines = audit.Gaps.Union(lacks.Order(StringComparer.Ordinal).Take(MaximumNamed), StringComparer.Ordinal);
+        var lines = audit.Sentences.Union(lacks.Order(StringComparer.Ordinal).Take(MaximumNamed), StringComparer.Ordinal);
         if (lacks.Count > 0)
             lines = lines.Append($"{NodeFiles.Incomplete(node)} lists what each subscriber lacks. Entries: {Count(lacks.Count)}.");
         if (state.Incomplete > lacks.Count)

@@ -81,6 +81,20 @@ public sealed class LifetimeRegressionTests
         """);
 
     [Fact]
+    public Task A_restore_without_a_pack_reports_its_period_and_the_doctor_ends_it() => RunAsync("""
+        node
+        join ann Listing Mirror
+        backup
+        add ann Mirror 2
+        backup
+        join bob Listing
+        backup
+        damage-pack 2
+        regions Lost Lost Lost
+        recover Offline
+        """);
+
+    [Fact]
     public Task A_wipe_is_noticed_after_a_cleanup_of_many_folders() => RunAsync("""
         node
         join ann Token

@@ -138,6 +138,8 @@ internal sealed class RegionSurvey(NodeSettings settings, ConfiguredRegions conf
             IsRolledBack = recoverer.See() is { } now && folder.Sighting?.IsAheadOf(now, regions.Quorum.Size) == true,
             Recovery = regions.Recovery is { IsFromVault: false } recovery ? RecoveryReporter.Describe(recovery.Cause) : null,
             IsRestoring = regions.Restore is not null,
+            IsInFirstPhase = regions.Restore is { Cause: RecoveryCause.Restored },
+            HasExhaustedVault = regions.Restore is { Outlook.Lacking: > 0 },
             IsRotating = known?.KeyRing is { IsRotating: true },
             TotalLossAt = known?.TotalLossAt,
             IsNewStartUnfinished = known is { TotalLossAt: not null } && !probed.HasSubscribers

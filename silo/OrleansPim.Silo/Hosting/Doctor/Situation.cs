@@ -50,6 +50,12 @@ internal sealed record Situation(IReadOnlyList<RegionEvidence> Regions, FolderEv
     /// <summary>Whether the regions record an unfinished full restore.</summary>
     public bool IsRestoring { get; init; }
 
+    /// <summary>Whether that restore has yet to restore some subscribers, before which no node starts on its data folder.</summary>
+    public bool IsInFirstPhase { get; init; }
+
+    /// <summary>Whether that restore has gone through the vault, and data is still missing.</summary>
+    public bool HasExhaustedVault { get; init; }
+
     /// <summary>Whether the regions record an unfinished rotation of the integrity key.</summary>
     public bool IsRotating { get; init; }
 

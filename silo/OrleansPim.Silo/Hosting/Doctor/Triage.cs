@@ -37,6 +37,10 @@ internal sealed class Triage
 
     private string NewerThanRegions => LossTexts.OfRegions(Vault);
 
+    // Another loss has struck the regions that a restore was filling.
+    private bool IsRestoreOvertaken =>
+        _found.HasSubscribers && (!_found.HasQuorum || (!_found.IsInFirstPhase && (_found.IsRolledBack || _found.Recovery is not null)));
+
     // The loss that no evidence can show.
     private string UndetectedCopies => "Copies of regions from one moment cannot be recognized if the data folder is as old, or was lost. "
         + $"If you have put back such copies, run `{_lines.Pim("recover begin --hold-all")}{RecoveryKey}` before you start anything.";
@@ -60,7 +64,7 @@ internal sealed class Triage
     {
         if (_found.Folder.Failure is { } failure)
             return new(VerdictKind.DamagedFile, failure, [new("Run this command as the node's user, or make the data folder readable."), Again]);
-        if (_found.Folder.RestoringFrom is { } source && (source != Vault.Place || Vault.Condition == VaultCondition.HasBackups))
+        if (_found.Folder.RestoringFrom is { } source && !IsRestoreOvertaken && (source != Vault.Place || Vault.Condition == VaultCondition.HasBackups))
             return ResumeRestore(_lines.Vault is null ? _lines : _lines with { Vault = source });
         if (_found.SettingsFault is { } fault && _found.MissingKey is null)
             return WrongRegions(fault);
@@ -176,14 +180,9 @@ internal sealed class Triage
         cause,
         [Stop, new("Keep these regions, and configure others in their place: their newest copies, or else empty folders or containers."), Again]);
 
-    private Verdict ResumeRestore(CommandLines lines) => new(
-        VerdictKind.ResumeRestore,
-        "A full restore is unfinished, so some subscribers, photos or history are not restored yet.",
-        [new("Unless it is still running, resume it:", lines.RestoreAll() + RecoveryKey), Start, Again])
-    {
-        Loses = StepLoss.NewerThanBackup,
-        Loss = "Only what the vault lacks. The changes since the restore began are kept.",
-    };
+    private Verdict ResumeRestore(CommandLines lines) => _found.HasExhaustedVault
+        ? RestoreVerdicts.GiveUp(lines.Pim("vault repair --all") + RecoveryKey, Again)
+        : RestoreVerdicts.Resume(lines.RestoreAll() + RecoveryKey, Again);
 
     private Verdict WithoutKey(string key)
     {

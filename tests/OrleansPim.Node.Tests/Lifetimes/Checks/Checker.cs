@@ -87,14 +87,14 @@ internal sealed class Checker(Deployment service, LossReports reports, Action<st
     {
         if (!device.Access.Possible.Contains(Account.On))
             throw new Violation(Rule.RightBytes, $"{device} is signed out, and has received {path}.");
-        if (!path.StartsWith(device.Account.ArchivePrefix, StringComparison.Ordinal))
+        if (!device.Account.IsUnfollowed(path))
             CheckBody(device.Account, path, body);
     }
 
     private async Task CheckDroppedAsync(Device device, string path, string mark)
     {
         var account = device.Account;
-        if (path.StartsWith(account.ArchivePrefix, StringComparison.Ordinal))
+        if (account.IsUnfollowed(path))
             return;
         if (account.FactOf(path).Entered.Single(value => value.Mark == mark).MayBeDropped)
             return;

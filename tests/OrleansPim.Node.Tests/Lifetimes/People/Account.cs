@@ -43,6 +43,14 @@ internal sealed class Account(string id, string password, List<Fact> allFacts)
     /// <summary>The folders that only one step fills and deletes. Their photos are too many to follow.</summary>
     public string ArchivePrefix => $"{FolderOf(ItemKind.Photo)}archive-";
 
+    /// <summary>Whether a path is outside the facts: a photo of the archive, or a message that the service has put into the calendar.</summary>
+    public bool IsUnfollowed(string path)
+    {
+        var calendar = FolderOf(ItemKind.Event);
+        string[] prefixes = [ArchivePrefix, $"{calendar}deleted-", $"{calendar}restored-", $"{calendar}paused-"];
+        return Array.Exists(prefixes, prefix => path.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
     public Fact FactOf(string key)
     {
         if (_facts.TryGetValue(key, out var known))

@@ -153,6 +153,9 @@ internal sealed partial class Operator(Lifetime life)
                 }
             }
 
+            // Restore tests follow the backup runs, whose timer does not follow the lifetime's clock.
+            if (findings.Any(finding => finding.Kind == "vault-not-rehearsed"))
+                await RunAsync($"pim vault run{Service.VaultOption}");
             await PauseAsync();
         }
 

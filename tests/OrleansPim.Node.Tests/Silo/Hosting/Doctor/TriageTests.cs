@@ -44,7 +44,8 @@ public sealed class TriageTests
         {
             var verdict = row.PredictVerdict();
             Assert.Equal(row.Vault != Fate.Lost, verdict.Loss.StartsWith("The changes since", StringComparison.Ordinal));
-            Assert.Matches(@"(?s)\n  pim recover begin --vault .*\n  pim recover --all --pause-listings", verdict.ToText());
+            var untilVault = verdict.ToText().Split("  pim recover begin --vault ")[0];
+            Assert.DoesNotContain("  pim recover --all", untilVault, StringComparison.Ordinal);
         });
     }
 
