@@ -49,6 +49,8 @@ internal static class ImpactTable
     // A recovery and a total loss have procedures of their own.
     private static void PrintRemedies(Printer printer, ImpactReport report)
     {
+        if (report.Subscribers.Any(one => one is { State: AffectedSubscriber.Held, Reason: "totalLoss" }))
+            printer.Line("An account on hold for totalLoss waits until its owner has imported the devices' data, and confirms that in the portal.");
         var held = report.Subscribers.Where(one => one is { State: AffectedSubscriber.Held, Reason: not ("recovering" or "totalLoss") }).ToList();
         if (held.Count == 0)
             return;

@@ -13,7 +13,7 @@ internal sealed class ItemEndpoints(SyncTokenCodec tokens, ItemAnswer answers, C
     {
         var call = JsonCall.Of(http);
         var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
-        PausedReads.CheckCollections(await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation));
+        PausedReads.CheckCollectionsAndFolders(await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation));
         return TypedResults.Ok(collections.Select(CollectionLabels.ModelOf).ToArray());
     }
 

@@ -20,7 +20,7 @@ public readonly record struct RestoreResult(
     [Id(5)]
     public bool IsRepeated { get; init; }
 
-    /// <summary>Gets the number of newer photos that this call removed, after it began a <see cref="ListingPause"/>.</summary>
+    /// <summary>Gets the number of newer photos that this call removed or replaced, after it began a <see cref="ListingPause"/>.</summary>
     /// <remarks>It is 0 if the call only undoes restores or chosen entries, and does not include an earlier, interrupted attempt.</remarks>
     [Id(6)]
     public int RemovedPhotos { get; init; }

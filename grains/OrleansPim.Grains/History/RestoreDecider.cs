@@ -175,6 +175,13 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
             return;
         }
 
+        if (existing is not null && PhotoScope.Includes(then.Id) && scope.PausesForPhotos && ItemTag.Of(existing) != ItemTag.Of(item))
+        {
+            if (AwaitsPause(then.Id))
+                return;
+            _removedPhotos++;
+        }
+
         // Properties that are too large for any entry are set one by one afterwards.
         var isWhole = ItemReturn.IsWhole(item);
         if (isWhole || existing is null || !RestoreComparison.IsSameVersion(existing, item) || scope.TakesBackAnswers(existing, item))

@@ -72,7 +72,7 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     public static RestoreScope Of(RestoreRequest request) => new(request.Collection, !request.OnlyMissing, !request.OnlyMissing)
     {
         KeepsNewerPhotos = request.KeepsNewerPhotos,
-        PausesForPhotos = request is { OnlyRestores: false, OnlyEntries: null },
+        PausesForPhotos = request is { OnlyRestores: false, OnlyEntries: null, Item: null },
     };
 
     /// <summary>Whether a collection and the bytes of its items stay, whatever the past state has.</summary>

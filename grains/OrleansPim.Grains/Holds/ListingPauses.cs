@@ -55,6 +55,19 @@ internal static class ListingPauses
             throw UnavailableException.OfPausedListing();
     }
 
+    /// <summary>Whether a pause that nobody has confirmed yet lacks some listings of a <see cref="KnownGap"/>.</summary>
+    public static bool IsPartial(SubscriberState state) => Find(state) is { } pause && !pause.Listings.HasFlag(KnownGap);
+
+    /// <summary>Extends a partial pause, because a sync token has proved the gap.</summary>
+    public static Decision<bool> DecideKnownGap(SubscriberState state)
+    {
+        if (!IsPartial(state))
+            return Decision<bool>.Nothing(false);
+        var record = AccountRecord.Copy(state);
+        record.ListingPause.Listings |= (int)KnownGap;
+        return Decision<bool>.Commit(AccountRecord.ToEntry(record), _ => true);
+    }
+
     /// <inheritdoc cref="IListingPauseGrain.ResumeListingsAsync"/>
     public static Decision<bool> DecideResume(SubscriberState state, DateTimeOffset since)
     {

@@ -59,6 +59,9 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
             subscriber.Holds.CheckAgainNow();
         var standing = await subscriber.ExamineAsync(cancellationToken);
 
+        if (history == NoHistory)
+            return await StartAgainAsync(standing, cancellationToken);
+
         // Only accept-loss (salvages) lifts the hold after a total loss. The end of a later recovery says nothing about what the devices have saved.
         if (salvages && standing.TotalLossHold is { } waiting)
             return await LiftAsync(waiting, cancellationToken);
@@ -73,8 +76,6 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         // A recovery has already chosen the version for all subscribers.
         if (hold.Reason != HeldReason.Recovering)
             await VersionAfterLoss.ChooseAsync(subscriber.Settings, cancellationToken);
-        if (history == NoHistory)
-            return await StartAgainAsync(hold, cancellationToken);
         return NeedsSalvage(hold) ? await SalvageAsync(hold, history, cancellationToken) : await ContinueAsync(hold, cancellationToken);
     }
 
@@ -99,12 +100,17 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         + $"devices' data is saved: pim subscriber accept-loss {subscriber.Id} --history {NoHistory}");
 
     // The account begins as after a total loss (rule L8), and without a password. It lists the mark's epoch as abandoned, and so passes that mark.
-    private async Task<SubscriberHold> StartAgainAsync(Hold hold, CancellationToken cancellationToken)
+    private async Task<SubscriberHold> StartAgainAsync(SubscriberStanding standing, CancellationToken cancellationToken)
     {
+        // A repeated command must not lift the hold that the first one has placed.
+        if (standing.TotalLossHold is { } waiting)
+            return DescribeNewStart(waiting);
         var settings = subscriber.Settings;
+        var hold = FindHoldWithoutData(standing);
         var remaining = await RefuseIfCorruptAsync(() => LedgerSalvage.ListAsync<SubscriberState>(settings, LedgerId, cancellationToken));
-        if (hold.Reason != HeldReason.Lost || remaining.Count > 0)
-            throw new InvalidException(InvalidReason.NotHeld, "The regions still have data of this subscriber. Run the command without --history.");
+        if (hold is null || remaining.Count > 0)
+            throw new InvalidException(InvalidReason.NotHeld, "The regions or a running restore have data of this subscriber. Do not use --history none.");
+        await VersionAfterLoss.ChooseAsync(settings, cancellationToken);
         await settings.EndAllTermsAsync();
         var ledger = await Ledger<SubscriberState>.OpenOrCreateAsync(settings, LedgerId, cancellationToken);
         try
@@ -122,10 +128,25 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
 
         await subscriber.Loader.AdoptAfterLossAsync(ledger);
         SubscriberLog.LossAccepted(settings.Logger, LedgerId, 0, hold.Witnessed);
-        var detail = "The account is empty, and on hold until its owner has imported the devices' data. "
-            + $"To let the owner in: pim device add {subscriber.Id} LABEL";
-        return hold.ToContract() with { Reason = HeldReason.TotalLoss, Sequence = 0, Detail = detail };
+        return DescribeNewStart(hold.ToContract());
     }
+
+    // An account that is newer than every survivor is unknown. An interrupted new start has left a ledger without an entry.
+    private Hold? FindHoldWithoutData(SubscriberStanding standing)
+    {
+        var time = subscriber.Settings.Time;
+        if (!standing.Exists)
+            return new Hold(HeldReason.Lost, time.GetUtcNow(), time.GetTimestamp());
+        return subscriber.Hold is { Reason: HeldReason.Lost } or { Sequence: 0 } ? subscriber.Hold : null;
+    }
+
+    private SubscriberHold DescribeNewStart(SubscriberHold hold) => hold with
+    {
+        Reason = HeldReason.TotalLoss,
+        Sequence = 0,
+        Detail = "The account was created again, and is on hold until its owner has imported the devices' data and confirms that in the portal. "
+            + $"To let the owner in: pim device add {subscriber.Id} LABEL",
+    };
 
     private Task<SubscriberHold> LiftAsync(SubscriberHold hold, CancellationToken cancellationToken) => changes.RunAsync(
         new RequestId(subscriber.Settings.Ids.NextId()),

@@ -95,7 +95,7 @@ internal sealed partial class SubscriberGrain
         _logins = new DeviceLogins(settings.Time);
         _access = new AccountAccess(_ledger, _changes, _logins);
         _devices = new AccountDevices(_ledger, _changes, _logins, _access.Failures, _offload, _history, _items.Uploads);
-        _syncs = new SyncAnswers(_ledger, holds);
+        _syncs = new SyncAnswers(_ledger, _changes, holds);
         _ledger.Revocations = holds is null ? null : new HeldRevocations(_ledger, _changes, holds, SignOutDecider.DecideRevocation);
         _ledger.StoredHolds = holds is null ? null : new StoredHolds(_ledger, holds, silos);
         _wait = new ChangeWait(_ledger, CancellationToken.None);

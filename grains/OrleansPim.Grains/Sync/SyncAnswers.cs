@@ -10,7 +10,7 @@ namespace OrleansPim.Grains.Sync;
 
 /// <summary>Answers a poll with the changes since the device's sync token, and checks that token as a high-water mark (rule L2).</summary>
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
-internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? holds)
+internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges changes, HoldRegister? holds)
 {
     private bool _hasLoggedUnproven;
 
@@ -50,6 +50,8 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
         {
             SubscriberLog.WasAhead(subscriber.Settings.Logger, new LedgerId(subscriber.Id.Value), request.Since, common);
             subscriber.Marks.RecordDeviceAhead(request.Device, request.Since, common);
+            if (ListingPauses.IsPartial(state))
+                changes.RunInBackground(DeviceId.Administration, (current, _) => ListingPauses.DecideKnownGap(current));
         }
 
         if (request is { Epoch: null, Since: 0 })
@@ -92,6 +94,10 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
     private SyncPage? Check(SubscriberState state, SyncRequest request, SyncPage? page)
     {
         ListingPauses.CheckChanges(state, request.Collection);
+
+        // An app deletes its copy of a collection that is missing.
+        if (page is null)
+            ListingPauses.CheckListing(state, request.Collection);
         subscriber.Checks.ThrowIf("A sync response", ReadCheck.FindFault(state, request, page));
         return page;
     }

@@ -50,7 +50,7 @@ internal sealed class DeploymentCatchUp(LedgerSettings settings, VaultReader vau
         try
         {
             return await Retry.RunAsync(
-                async () => await _subscribers.RunAsync(history, cancellationToken),
+                async () => await _subscribers.RunAsync(history, cancellationToken) with { VaultSequence = history.HasData ? history.Tip.Sequence : 0 },
                 static (failure, failures) => failure is ReplicationException && failures + 1 < MaximumAttempts ? RetryDelay * (failures + 1) : null,
                 settings.Time, cancellationToken);
         }

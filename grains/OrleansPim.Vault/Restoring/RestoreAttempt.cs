@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Vault.Restoring;
@@ -13,6 +14,9 @@ internal sealed record RestoreAttempt(Guid Id, DateTimeOffset StartedAt)
 
     /// <summary>Whether this process pauses the listings of contacts and calendars even for subscribers with no known gap.</summary>
     public bool PausesListings { get; init; }
+
+    /// <summary>Returns the high-water mark of a ledger, which may prove that the vault lacks changes.</summary>
+    public Func<LedgerId, LedgerSighting?>? FindMark { get; init; }
 
     /// <summary>Derives an id that is unique to this restore, and the same whenever the restore is resumed.</summary>
     /// <param name="purpose">Distinguishes the ids of one ledger.</param>

@@ -1,6 +1,7 @@
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Ledger.Salvage;
 using OrleansPim.Vault.History;
 using OrleansPim.Vault.Packs;
@@ -12,7 +13,7 @@ namespace OrleansPim.Vault.Restoring;
 /// <para>The vault has only entries that a quorum once accepted, so it is one more survivor. The cases, by the head in the regions:</para>
 /// <para>1. Its history contains the vault's newest entry. It stays.</para>
 /// <para>2. The vault's history contains it. The later entries are appended byte for byte, so the ledger is again a prefix of its true history.</para>
-/// <para>3. There is none. The vault's history is written.</para>
+/// <para>3. There is none. The vault's history is written, unless the regions' segments reach further. An operator then chooses.</para>
 /// <para>4. The vault's history has abandoned its epoch after an earlier loss. That history replaces it.</para>
 /// <para>5. Otherwise the histories have forked. The head stays, and an operator decides.</para>
 /// <para>
@@ -42,6 +43,13 @@ internal sealed class SubscriberCatchUp(LedgerSettings settings, PackReader pack
                 return new CatchUpResult(CatchUpEffect.None) { Missing = repaired?.Describe(history.Subscriber) };
         }
 
+        if (head is null && await HasLongerRemainsAsync(history.Subscriber, relation, cancellationToken))
+        {
+            // With this record the subscriber is on hold, and not unknown (rule L3).
+            await new LedgerExistence(settings, history.Subscriber).ReachAsync(ExistenceStage.Active, cancellationToken);
+            return new CatchUpResult(CatchUpEffect.HeadLost);
+        }
+
         var result = await ContinueAsync(history, relation, cancellationToken);
         var rest = await repair.RunAsync(history, includesPast: true, cancellationToken);
         return result with { Missing = rest?.Describe(history.Subscriber) };
@@ -49,6 +57,12 @@ internal sealed class SubscriberCatchUp(LedgerSettings settings, PackReader pack
 
     private static bool IsErased(VaultHistory history, LedgerHead? head) =>
         history.IsEnded && head?.Sequence < history.Tip.Sequence && StateSummary.Read(head) is not { IsDeleted: true };
+
+    private async Task<bool> HasLongerRemainsAsync(LedgerId id, HistoryRelation relation, CancellationToken cancellationToken)
+    {
+        var remains = await LedgerSalvage.ListAsync<SubscriberState>(settings, id, cancellationToken);
+        return remains.Any(remain => remain.History.End.Sequence > relation.Newest.Sequence);
+    }
 
     private async Task<CatchUpResult> ContinueAsync(VaultHistory history, HistoryRelation relation, CancellationToken cancellationToken)
     {
@@ -95,6 +109,9 @@ internal sealed record CatchUpResult(CatchUpEffect Effect)
     /// <summary>The entries that the vault once had, and that no survivor has now.</summary>
     public IReadOnlyList<LostEntries> Lost { get; init; } = [];
 
+    /// <summary>The sequence of the newest entry in the vault; 0 if it has none.</summary>
+    public long VaultSequence { get; init; }
+
     /// <summary>A sentence about the blobs that the ledger names and no survivor has; <see langword="null"/> if there are none.</summary>
     public string? Missing { get; init; }
 }
@@ -113,6 +130,9 @@ internal enum CatchUpEffect
 
     /// <summary>It contradicts the vault, and was left unchanged.</summary>
     Forked,
+
+    /// <summary>Its head is lost, and the regions have later entries than the vault. It was left unchanged.</summary>
+    HeadLost,
 
     /// <summary>The vault says that the account was erased later. It was left unchanged.</summary>
     Erased,

@@ -200,7 +200,7 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
     private Entry BeginEpoch(VaultHistory history, HistoryReplay replay, EntryChain after, bool liftsHold = true)
     {
         var id = history.Subscriber;
-        var hasKnownGap = replay.Lost.Count > 0 || history.ForkTip is not null;
+        var hasKnownGap = replay.Lost.Count > 0 || history.ForkTip is not null || IsBehindMark(id, replay.State);
         var paused = hasKnownGap ? ListingPauses.KnownGap : ListingPauses.OfPossibleGap(attempt.PausesListings);
         var (state, common) = (replay.State, Math.Min(replay.LastCommon, replay.State.Sequence));
 
@@ -215,6 +215,9 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
         var draft = new EntryDraft(attempt.StartedAt, DeviceId.Administration.Value, attempt.IdFor("entry", id), decision.Content!.Value);
         return Entry.Create(draft, after.Sequence + 1, after.Hash, settings.WriterRelease);
     }
+
+    private bool IsBehindMark(LedgerId id, SubscriberState state) => attempt.FindMark?.Invoke(id) is { } mark
+        && (mark.Epoch == state.Epoch ? mark.Sequence > state.Sequence : !FormerEpochs.IsAbandoned(state, mark.Epoch));
 
     /// <summary>The initial state if even the first entry is lost. It has the default collections, so that later entries can be applied.</summary>
     public SubscriberState NewNewborn(LedgerId id)

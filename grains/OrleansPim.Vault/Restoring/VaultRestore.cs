@@ -4,6 +4,7 @@ using OrleansPim.Grains.History;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Vault.Forks;
@@ -131,8 +132,9 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         if (!isThere)
         {
             await VersionAfterLoss.ChooseAsync(settings, cancellationToken);
-            var attempt = new RestoreAttempt(settings.Ids.NextId(), settings.Time.GetUtcNow());
-            await new SubscriberWriteBack(settings, _packs, attempt with { PausesListings = true }).RunAsync(history, cancellationToken);
+            LedgerSighting? mark = subscriber.Hold is { Epoch: { } epoch } hold ? new(epoch, hold.Witnessed) : null;
+            var attempt = new RestoreAttempt(settings.Ids.NextId(), settings.Time.GetUtcNow()) { PausesListings = true, FindMark = _ => mark };
+            await new SubscriberWriteBack(settings, _packs, attempt).RunAsync(history, cancellationToken);
         }
 
         var repair = new SubscriberRepair(settings, _packs);

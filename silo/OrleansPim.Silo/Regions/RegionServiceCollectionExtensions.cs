@@ -30,7 +30,8 @@ internal static class RegionServiceCollectionExtensions
         services.AddSingleton<IIdSource, RandomIdSource>();
         services.AddSingleton<ReplicaInstruments>();
         services.AddSingleton(new RecordKeyFile(settings.Node));
-        services.AddSingleton(node => NodeSeals.Read(settings.Node, settings.Replication, node.GetRequiredService<RecordKeyFile>()));
+        services.AddSingleton(node => NodeSeals.Read(
+            settings.Node, settings.Replication, node.GetRequiredService<RecordKeyFile>(), node.GetRequiredService<IOptions<PersonOptions>>().Value.Recover));
         services.AddSingleton<JobPacing>();
         services.AddSingleton<ConfiguredRegions>();
         services.AddSingleton<RegionSet>(node => node.GetRequiredService<ConfiguredRegions>().Set);

@@ -38,6 +38,9 @@ internal sealed class CatchUpReport(TextWriter console)
             case CatchUpEffect.Forked:
                 Tell($"{id} has another history in the regions than in the vault, and keeps that of the regions. Compare them later: pim vault forks {id}");
                 break;
+            case CatchUpEffect.HeadLost:
+                Tell($"{id} has lost its head, and the regions have later changes than the vault. Continue from those later: pim subscriber accept-loss {id}");
+                break;
             case CatchUpEffect.Erased:
                 Tell($"{id} was deleted and erased after the regions' copy was made. Delete the account again later: pim subscriber delete {id}");
                 break;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansPim.Client.Administration;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Recovery;
@@ -33,15 +34,18 @@ internal sealed class RecoveryRun(
         await supervisor.InspectAsync(cancellationToken);
         if ((supervisor.SettingsFault ?? supervisor.KeyObstacle) is { } obstacle)
             throw new StartRefusedException(NodeExitCode.WrongSetting, $"{obstacle} Nothing was changed. pim doctor prints the next step.");
-        if (options.HoldAll)
-            await SetAsideWitnessAsync(console);
+        if (options.HoldAll && DataFolderUse.IsInUse(settings.Node))
+            throw new StartRefusedException(NodeExitCode.Failed, "--hold-all needs the node to be stopped. Nothing was changed.");
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var watching = supervisor.RunAsync(done.Token);
         try
         {
             var recovery = await BeginAsync(console, cancellationToken);
             await console.WriteLineAsync(FormattableString.Invariant($"RECOVERING since {recovery.Since:u}. {RecoveryReporter.Describe(recovery.Cause)}"));
+            if (options.HoldAll)
+                await SetAsideWitnessAsync(console);
             var problems = await ContinueAsync(recovery, console, cancellationToken);
+            await console.WriteLineAsync(PauseText.NewerAccounts);
             await order.NoteAsync("hold everybody and recover", "pim recover begin", cancellationToken);
             await console.WriteLineAsync(
                 "Next step: start the node or the silos. `pim recover` then lists what each subscriber may lack, "
@@ -56,12 +60,10 @@ internal sealed class RecoveryRun(
         }
     }
 
-    // Marks that are as old as the regions would prove that nothing is missing.
+    // Marks that are as old as the regions would prove that nothing is missing. They stay until the recovery has put everybody on hold.
     private async Task SetAsideWitnessAsync(TextWriter console)
     {
         var path = NodeFiles.Witness(settings.Node);
-        if (DataFolderUse.IsInUse(settings.Node))
-            throw new StartRefusedException(NodeExitCode.Failed, "--hold-all needs the node to be stopped. Nothing was changed.");
         if (!File.Exists(path))
             return;
         var aside = NodeFiles.Replaced(path, regions.Time.GetUtcNow().ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture));
@@ -100,17 +102,31 @@ internal sealed class RecoveryRun(
             throw new VaultRefusedException($"The vault {vault.Place} belongs to another deployment, and was not used. Repeat this with the right --vault.");
         using var scratch = ScratchSpace.ForJob(settings.Vault.ScratchPath);
         await using var reader = await VaultReader.OpenAsync(vault, scratch, IdRange.All, cancellationToken);
-        await auditLog.RunAsync(console, cancellationToken);
         var report = new CatchUpReport(console);
 
         // A full restore that has not restored everybody yet does that itself, with the recovery's hold.
         if (regions.Regions.Restore is not { Cause: RecoveryCause.Restored })
-        {
-            var running = new DeploymentCatchUp(regions, reader, report.Add).RunAsync(cancellationToken);
-            await new RestoreAllReport(console).WaitAsync(running, report.DescribeProgress, regions.Time, cancellationToken);
-        }
-
+            await CatchUpAsync(reader, report, console, cancellationToken);
+        await auditLog.RunAsync(console, cancellationToken);
         report.End(await VaultAudit.RunAsync(vault, reader, IdRange.All, recovery.Since, cancellationToken));
         return report.Problems;
+    }
+
+    private async Task CatchUpAsync(VaultReader reader, CatchUpReport report, TextWriter console, CancellationToken cancellationToken)
+    {
+        using var marks = new NodeMarks(settings.Node);
+        var areMarksOutdated = false;
+        var running = new DeploymentCatchUp(regions, reader, Note).RunAsync(cancellationToken);
+        await new RestoreAllReport(console).WaitAsync(running, report.DescribeProgress, regions.Time, cancellationToken);
+        if (!areMarksOutdated)
+            return;
+        await console.WriteLineAsync("The vault has later changes than the data folder has seen, so that folder is an old copy too.");
+        await SetAsideWitnessAsync(console);
+
+        void Note(LedgerId subscriber, CatchUpResult result)
+        {
+            areMarksOutdated |= marks.Find(subscriber)?.Sequence < result.VaultSequence;
+            report.Add(subscriber, result);
+        }
     }
 }

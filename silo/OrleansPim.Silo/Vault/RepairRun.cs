@@ -8,6 +8,7 @@ using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
@@ -21,7 +22,7 @@ namespace OrleansPim.Silo.Vault;
 /// <remarks>If it runs for all subscribers during an unfinished full restore, it acts as that restore's second phase, and shares its progress.</remarks>
 internal sealed class RepairRun(
     NodeSettings settings, PersonOptions options, IVaultStore vault, RegionSupervisor supervisor, RegionRecoverer recoverer, DocumentPool documents,
-    LedgerSettings regions, IOptions<GatewayOptions> gateway, AuditLogRepair auditLog)
+    LedgerSettings regions, IOptions<GatewayOptions> gateway, AuditLogRepair auditLog, DirectOrder order)
 {
     private readonly SortedSet<string> _unknown = new(StringComparer.Ordinal);
     private long _chunks;
@@ -75,7 +76,10 @@ internal sealed class RepairRun(
         await RequireQuorumAsync(cancellationToken);
         var identity = await VaultIdentity.ReadAsync(vault, cancellationToken) ?? throw new VaultRefusedException($"There is no vault in {vault.Place}.");
         RefuseForeign(identity);
+        var before = await AuditLog.ReadNewestAsync(documents, cancellationToken);
         await auditLog.RunAsync(console, cancellationToken);
+        var what = FormattableString.Invariant($"merge the audit log with its backup; the log in the regions ended at entry {before.Last}");
+        await order.NoteAsync(what, "pim vault repair --audit-log", cancellationToken);
         await console.WriteLineAsync("The next backup run ends the finding. To start it now: pim vault run");
     }
 

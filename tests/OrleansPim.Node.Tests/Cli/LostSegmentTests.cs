@@ -32,6 +32,8 @@ public sealed class LostSegmentTests
         var held = await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>");
         var preview = await CommandLine.RunAsync(node, "subscriber", "accept-loss", "ann", "--dry-run");
         var accepted = await CommandLine.RunAsync(node, "subscriber", "accept-loss", "ann");
+        Assert.Equal(503, (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Code);
+        (await CommandLine.RunAsync(node, "subscriber", "resume-listings", "ann")).Succeeded();
         var (list, sync) = (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>"), await phone.SyncAsync(phone.Contacts, token));
         var gap = await CommandLine.RunAsync(node, "subscriber", "restore", "ann", "--to", $"{firstLost + 1}");
         var past = await CommandLine.RunAsync(node, "subscriber", "restore", "ann", "--to", "100", "--dry-run");

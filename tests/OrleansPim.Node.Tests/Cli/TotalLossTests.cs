@@ -138,7 +138,7 @@ public sealed partial class TotalLossTests
     }
 
     [Fact]
-    public async Task Device_that_is_revoked_during_a_hold_stays_refused_after_a_restart_has_ended_the_hold()
+    public async Task Device_that_is_revoked_during_a_hold_stays_refused_after_a_restart_and_the_end_of_the_hold()
     {
         var (token, _) = await LoseEverythingAsync();
         await using var fresh = new RunningNode { MoreArguments = ["--Pim:Gateway:AfterTotalLoss=true"] };
@@ -155,7 +155,28 @@ public sealed partial class TotalLossTests
         Assert.Contains("has no device phnoe. The subscriber is on hold", mistyped.Error, StringComparison.Ordinal);
         Assert.Equal(0, revoked.ExitCode);
         Assert.Contains("ann is on hold. Device phone will be revoked", revoked.Output, StringComparison.Ordinal);
+        Assert.Equal(503, (await phone.At(fresh.Gateway).SyncAsync(phone.Contacts, "")).Code);
+        (await CommandLine.RunAsync(fresh, "subscriber", "accept-loss", "ann")).Succeeded();
         Assert.Equal(401, (await phone.At(fresh.Gateway).SyncAsync(phone.Contacts, "")).Code);
+    }
+
+    [Fact]
+    public async Task Account_that_no_survivor_has_is_created_again_on_hold_and_a_repeated_command_keeps_the_hold()
+    {
+        await using var node = new RunningNode();
+        await node.InitializeAsync();
+        await CommandLine.AddPhoneAsync(node, "bob");
+
+        for (var attempt = 0; attempt < 2; attempt++)
+            (await CommandLine.RunAsync(node, "subscriber", "accept-loss", "ann", "--history", "none")).Succeeded();
+        var existing = await CommandLine.RunAsync(node, "subscriber", "accept-loss", "bob", "--history", "none");
+        var added = await CommandLine.RunAsync(node, "device", "add", "ann", "laptop", "--json");
+
+        var laptop = new Phone(node.Gateway, SubscriberId.Parse("ann"), JsonElement.Parse(added.Output).GetProperty("password").GetString());
+        Assert.Equal(503, (await laptop.PropfindAsync(laptop.Contacts, 1, "<getetag/>")).Code);
+        Assert.Contains("have data of this subscriber", existing.Error, StringComparison.Ordinal);
+        (await CommandLine.RunAsync(node, "subscriber", "accept-loss", "ann")).Succeeded();
+        Assert.Equal(207, (await laptop.PropfindAsync(laptop.Contacts, 1, "<getetag/>")).Code);
     }
 
     [GeneratedRegex("{[^}]+}")]

@@ -35,6 +35,8 @@ public sealed class UndecidedSubscriberTests
         var impact = await CommandLine.RunAsync(node, "impact");
         var preview = await CommandLine.RunAsync(node, "subscriber", "accept-loss", "ann", "--dry-run");
         var accepted = await CommandLine.RunAsync(node, "subscriber", "accept-loss", "ann");
+        Assert.Equal(503, (await ann.PropfindAsync(ann.Contacts, 1, "<getetag/>")).Code);
+        (await CommandLine.RunAsync(node, "subscriber", "resume-listings", "--all")).Succeeded();
         var list = await ann.PropfindAsync(ann.Contacts, 1, "<getetag/>");
 
         Assert.Equal((503, 201), (held.Code, others.Code));

@@ -8,8 +8,14 @@ internal static class PauseText
     /// <summary>Follows an accepted loss.</summary>
     public const string AfterLoss = $"After a loss, listings are paused, so that devices without sync tokens delete nothing. {Remedy}";
 
+    /// <summary>Follows a forced recovery or a full restore, which cannot name the accounts that no survivor has.</summary>
+    public const string NewerAccounts =
+        "Accounts that were created in the lost period are unknown now. Do not add them as new ones, or their devices delete their copies. "
+        + "Create each again, on hold: pim subscriber accept-loss ID --history none";
+
     private const string Remedy =
-        "Uploads continue. The owner saves the devices' data and confirms that in the portal, or you run: pim subscriber resume-listings ID";
+        "Programs that list before they upload, such as vdirsyncer and rclone, wait too. "
+        + "The owner saves the devices' data and confirms that in the portal, or you run: pim subscriber resume-listings ID";
 
     /// <summary>Follows a recovery or a full restore.</summary>
     /// <param name="subscribers">The number of subscribers who continue in a new epoch.</param>
@@ -25,8 +31,8 @@ internal static class PauseText
         if (removedPhotos > 0)
         {
             yield return isDryRun
-                ? $"Newer photos that would be removed: {Count(removedPhotos)}. Add --keep-photos to keep them."
-                : $"Newer photos removed: {Count(removedPhotos)}. The listings of photos are paused, so that devices keep their originals. {Remedy}";
+                ? $"Newer photos that would be removed or replaced: {Count(removedPhotos)}. Add --keep-photos to keep them."
+                : $"Newer photos removed or replaced: {Count(removedPhotos)}. The listings of photos are paused, so that devices keep their originals. {Remedy}";
         }
 
         if (expired is null)

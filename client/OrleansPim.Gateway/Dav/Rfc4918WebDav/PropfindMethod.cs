@@ -126,7 +126,7 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
     {
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         var found = CollectionLookup.Find(info, id);
-        if (found is null && depth != Depth.Zero)
+        if (found is null)
             PausedReads.CheckListing(info, id);
         var collection = found ?? throw HttpRefusal.NotFound();
         var folders = FoldersIn(info, id).ToList();

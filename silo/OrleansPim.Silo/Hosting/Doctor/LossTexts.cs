@@ -15,10 +15,12 @@ internal static class LossTexts
     private const string LaterHolds = "A phone that has seen a lost change may put its subscriber on hold later: `pim impact` then prints the command.";
 
     /// <summary>The loss of a forced recovery.</summary>
-    public static string OfRegions(VaultEvidence vault)
+    public static string OfRegions(VaultEvidence vault, bool hadVault)
     {
         var hasBackups = vault is { Condition: VaultCondition.HasBackups, IsForeign: false };
         var since = hasBackups ? FormattableString.Invariant($" since {vault.BackedUpAt:u}") : string.Empty;
-        return $"The changes{since} that the remaining regions lack. {Devices} {LaterHolds}";
+        var isGone = hadVault && vault.Condition == VaultCondition.Missing;
+        var warning = isGone ? " The vault may have them, but is gone too: first mount its disk, or put it back." : string.Empty;
+        return $"The changes{since} that the remaining regions lack.{warning} {Devices} {LaterHolds}";
     }
 }

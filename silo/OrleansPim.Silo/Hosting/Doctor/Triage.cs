@@ -35,7 +35,7 @@ internal sealed class Triage
     private string Recreate => string.Concat(
         _found.Those(RegionCondition.Lost).Where(region => region is { Place: null, IsDeleted: true }).Select(region => $" --recreate {region.Name}"));
 
-    private string NewerThanRegions => LossTexts.OfRegions(Vault);
+    private string NewerThanRegions => LossTexts.OfRegions(Vault, _found.Folder.HadVault);
 
     // Another loss has struck the regions that a restore was filling.
     private bool IsRestoreOvertaken =>
@@ -97,7 +97,8 @@ internal sealed class Triage
                 "Add the regions' settings (Pim__Regions__...). Only if a region is permanently lost, set an empty folder as its path.",
                 [.. from one in _found.Elsewhere
                     where one.Region.ToFolder() is not null
-                    select $"export Pim__Regions__{one.Index}__Path={Quote(one.Region.Location)}"]),
+                    select $"export Pim__Regions__{one.Index}__Path={Quote(one.Region.Location)}",
+                    .. _lines.Vault is { } vault ? [$"export Pim__Vault__Path={Quote(vault)}"] : Array.Empty<string>()]),
             Again,
         ]);
 
@@ -186,7 +187,7 @@ internal sealed class Triage
 
     private Verdict WithoutKey(string key)
     {
-        var cause = $"Integrity key {key} is neither in the settings nor in the data folder, so no subscriber is served. The regions are not lost.";
+        var cause = $"Integrity key {key} is neither in the settings nor in the data folder, so no subscriber is served. The key may only be missing from this shell.";
         if (!Vault.IsForeign && (Vault.IsLocked || Vault.Keys.Contains(key)))
             return RestoreKeys(cause);
         if (Vault.Condition is VaultCondition.Unreachable or VaultCondition.Unnamed)

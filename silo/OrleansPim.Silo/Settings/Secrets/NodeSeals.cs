@@ -10,15 +10,17 @@ internal static class NodeSeals
     /// <param name="node">Supplies the role and the regions.</param>
     /// <param name="replication">The keys of the settings.</param>
     /// <param name="file">The key of the data folder.</param>
+    /// <param name="isRecovery">Whether the process runs <c>pim recover begin</c>, which precedes the start of a node.</param>
     /// <returns>The keys; none for a cluster member that has none configured.</returns>
     /// <exception cref="StartRefusedException">The file is there but holds no key.</exception>
-    public static RecordSeals Read(NodeOptions node, ReplicationOptions replication, RecordKeyFile file)
+    public static RecordSeals Read(NodeOptions node, ReplicationOptions replication, RecordKeyFile file, bool isRecovery = false)
     {
         var keys = replication.RecordKeys.Select(text => new RecordKey(text)).ToList();
 
         // A restore uses the keys from the vault. A generated key would seal a cluster's regions, and then be lost with the job's folder.
+        var needsNewKey = node.Role == NodeRole.StartAgain || (isRecovery && replication.LostRecordKeys.Count > 0);
         var isInFolder = keys.Count == 0
-            && (node.Role == NodeRole.All || (node.Role == NodeRole.StartAgain && node.Regions.All(region => region.IsFolder)) || File.Exists(file.Path));
+            && (node.Role == NodeRole.All || (needsNewKey && node.Regions.All(region => region.IsFolder)) || File.Exists(file.Path));
         if (isInFolder)
             keys.AddRange([file.Read(), .. file.ReadAll()]);
 

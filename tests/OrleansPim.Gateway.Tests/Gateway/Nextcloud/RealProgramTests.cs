@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using OrleansPim.ClusterTests.Programs;
 using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Photos;
@@ -81,7 +83,12 @@ public sealed class RealProgramTests(NextcloudHost fixture) : IClassFixture<Next
         Assert.Equal(503, (await phone.SyncAsync(phone.Photos, token)).Code);
         await RunSyncAsync(app, "one");
         Assert.Equal(files, Read("one"));
-        await Host.Client.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None);
+        var account = Host.Client.Subscriber(phone.Subscriber);
+        await account.AcceptLossAsync(CancellationToken.None);
+        await RunSyncAsync(app, "one");
+        Assert.Equal(files, Read("one"));
+        var pause = (await account.GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None)).ListingPause!;
+        await account.Access.ResumeListingsAsync(pause.Since, DeviceId.Administration, CancellationToken.None);
         await SyncAsync(app, "one", "two");
 
         Assert.Equal(files, Read("one"));

@@ -53,10 +53,10 @@ internal sealed class HeldAccount
 
     public Task<SubscriberInfo> ReadInfoAsync() => NewGrain().GetInfoAsync(ReadConsistency.Linearizable, Stop);
 
-    public async Task PutPhotoAsync(string name)
+    public async Task PutPhotoAsync(string name, string body)
     {
         var grain = NewGrain();
-        var bytes = Encoding.UTF8.GetBytes(name);
+        var bytes = Encoding.UTF8.GetBytes(body);
         var chunk = await grain.WriteChunkAsync(new Immutable<byte[]>(bytes), Stop);
         var content = new ContentReference { Sha256 = chunk.Value, Length = bytes.Length, Chunks = [chunk] };
         var put = new PutItem { Collection = CollectionId.Photos, Name = new ItemName(name), ContentType = "image/jpeg", Content = content };

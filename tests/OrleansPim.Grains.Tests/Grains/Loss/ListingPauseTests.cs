@@ -64,7 +64,7 @@ public sealed class ListingPauseTests
     {
         await _ann.ProvisionAsync();
         var before = await _ann.ReadInfoAsync();
-        await _ann.PutPhotoAsync("new.jpg");
+        await _ann.PutPhotoAsync("new.jpg", "new");
         var withPhoto = await _ann.ReadInfoAsync();
 
         var result = await _ann.NewGrain().RestoreAsync(new RestoreRequest { Sequence = before.Sequence, KeepsNewerPhotos = keepsPhotos }, Stop);
@@ -74,6 +74,36 @@ public sealed class ListingPauseTests
         var request = new SyncRequest { Collection = CollectionId.Photos, Since = withPhoto.Sequence, Epoch = withPhoto.Epoch };
         var refusal = await Record.ExceptionAsync(() => _ann.CallAsPhone().SyncAsync(request, Stop));
         Assert.Equal(!keepsPhotos, refusal is UnavailableException { IsListingPaused: true });
+    });
+
+    [Fact]
+    public Task Restore_pauses_photos_if_it_replaces_a_newer_one() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        await _ann.PutPhotoAsync("a.jpg", "first");
+        var before = await _ann.ReadInfoAsync();
+        await _ann.PutPhotoAsync("a.jpg", "second");
+
+        var result = await _ann.NewGrain().RestoreAsync(new RestoreRequest { Sequence = before.Sequence }, Stop);
+
+        Assert.Equal((1, 1), (result.Restored, result.RemovedPhotos));
+        Assert.Equal(PausedListings.Photos, await FindPausedAsync());
+    });
+
+    [Fact]
+    public Task Token_of_a_lost_calendar_proves_the_gap_and_the_calendar_is_then_not_reported_as_missing() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        var before = await _ann.ReadInfoAsync();
+        _ann.BeginRecovery();
+        await _ann.NewGrain().ReleaseAsync(Stop);
+        var ahead = new SyncRequest { Collection = CollectionId.Contacts, Since = before.Sequence + 5, Epoch = before.Epoch };
+
+        await _ann.NewGrain().SyncAsync(ahead, Stop);
+
+        await Eventually.HoldsAsync("all listings pause", async () => (await _ann.ReadInfoAsync()).ListingPause!.Listings.HasFlag(PausedListings.Collections));
+        var lost = ahead with { Collection = new CollectionId(CollectionKind.Calendar, "lost") };
+        Assert.True((await Assert.ThrowsAsync<UnavailableException>(() => _ann.CallAsPhone().SyncAsync(lost, Stop))).IsListingPaused);
     });
 
     private async Task<ListingPause> LoseAsync()

@@ -35,7 +35,7 @@ public sealed class VaultOfNodeTests : IAsyncDisposable
         Assert.Matches(@"Every pack was verified or written within the last \d+ s; the target is 24 h\.", status.Output);
         await AssertHasAsync("ann", "bob");
         var secrets = await ServiceSecrets.ReadAsync(new VaultFolder(Folder), Stop);
-        Assert.Equal(["admin.token", "record.key", "sync-token.key"], secrets!.Files.Keys.Order());
+        Assert.Equal(["admin.token", "record.key", "scheduling.default", "sync-token.key"], secrets!.Files.Keys.Order());
         Assert.All(secrets.Files, file => Assert.Equal(File.ReadAllBytes(Path.Combine(_node.DataPath, file.Key)), file.Value));
     }
 
@@ -183,7 +183,7 @@ public sealed class VaultOfNodeTests : IAsyncDisposable
         Assert.Equal((1, 1), (status.ExitCode, restored.ExitCode));
         Assert.Contains("Pim:Vault:Enabled", status.Error, StringComparison.Ordinal);
         Assert.Contains("pim vault restore ann --direct", restored.Error, StringComparison.Ordinal);
-        Assert.Contains("the same --to, --only-missing and --dry-run", restored.Error, StringComparison.Ordinal);
+        Assert.Contains("the same options as before", restored.Error, StringComparison.Ordinal);
         Assert.False(Directory.Exists(Path.Combine(node.Folder, "vault")));
     }
 

@@ -147,7 +147,8 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
         // Only the recovery key shows that a locked vault lacks a key. The refusal then has the next command.
         if (result.ExitCode != 0 && result.Error.Split(Environment.NewLine).SingleOrDefault(IsRestoreWithLostKey) is { } next && !IsRestoreWithLostKey(line))
             return await RunAsync(next);
-        Assert.True(result.ExitCode == 0 || (isReport && result.ExitCode == 1), result.Output);
+        var lacksVault = result.ExitCode == 8 && @case.Disaster.Vault == Fate.Lost && result.Output.Contains("There is no vault", StringComparison.Ordinal);
+        Assert.True(result.ExitCode == 0 || lacksVault || (isReport && result.ExitCode == 1), result.Output);
         return result.Output;
     }
 
