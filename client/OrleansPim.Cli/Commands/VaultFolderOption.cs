@@ -62,9 +62,26 @@ internal static class VaultFolderOption
     }
 
     /// <summary>Returns the setting with the vault's folder; none if no folder is given and the environment specifies a location.</summary>
-    public static IEnumerable<(string Name, string Value)> SettingOf(string? folder, CliEnvironment environment)
+    /// <param name="folder">The option's value.</param>
+    /// <param name="environment">The shell.</param>
+    /// <param name="data">A data folder. If it records a vault's folder, that one is the default.</param>
+    public static IEnumerable<(string Name, string Value)> SettingOf(string? folder, CliEnvironment environment, string? data = null)
     {
         if (folder is not null || Places.All(name => string.IsNullOrEmpty(environment.Variable(name))))
-            yield return ("Pim__Vault__Path", Path.GetFullPath(folder ?? "vault", environment.Folder));
+            yield return ("Pim__Vault__Path", Path.GetFullPath(folder ?? FindRecorded(data) ?? "vault", environment.Folder));
+    }
+
+    private static string? FindRecorded(string? data)
+    {
+        try
+        {
+            var place = data is null ? null : File.ReadAllText(Path.Combine(data, "vault.seen")).Trim();
+            return Path.IsPathRooted(place) && Directory.Exists(place) ? place : null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The command then names the default folder, and says if that has no vault.
+            return null;
+        }
     }
 }

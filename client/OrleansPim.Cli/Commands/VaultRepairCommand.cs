@@ -47,7 +47,8 @@ internal static class VaultRepairCommand
                     ("Pim__Restore__Subscriber", string.Join(',', ids)),
                     ("Pim__Restore__Shard", parsed.GetValue(shard) ?? string.Empty),
                     VaultFolderOption.DataSettingOf(parsed.GetValue(data), environment),
-                    .. VaultFolderOption.SettingOf(parsed.GetValue(vault), environment),
+                    .. VaultFolderOption.SettingOf(
+                        parsed.GetValue(vault), environment, VaultFolderOption.DataSettingOf(parsed.GetValue(data), environment).Value),
                     .. VaultFolderOption.KeySettingOf(parsed.GetValue(key), environment),
                 ],
                 environment,

@@ -114,23 +114,49 @@ internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
     private async Task<string?> CheckContentAsync(VaultHistory history, HistoryReplay replay, CancellationToken cancellationToken)
     {
         var chunks = replay.State.Chunks().Distinct().ToList();
-        if (chunks.Count(chunk => !history.Content.ContainsKey(chunk)) is > 0 and var missing)
-            return $"is missing {MissingData.DescribeContent(missing)}";
+        var missing = chunks.FindAll(chunk => !history.Content.ContainsKey(chunk));
+        if (missing.Count > 0 && !await AreLostInRegionsAsync(history.Subscriber, missing, cancellationToken))
+            return $"is missing {MissingData.DescribeContent(missing.Count)}";
+        chunks.RemoveAll(chunk => !history.Content.ContainsKey(chunk));
         var first = (int)(regions.Time.GetUtcNow().ToUnixTimeSeconds() % Math.Max(1, chunks.Count));
-        foreach (var stored in chunks.Concat(chunks).Skip(first).Take(Math.Min(SampledChunks, chunks.Count)).Select(chunk => history.Content[chunk]))
+        foreach (var chunk in chunks.Concat(chunks).Skip(first).Take(Math.Min(SampledChunks, chunks.Count)))
         {
+            var stored = history.Content[chunk];
             try
             {
                 await vault.Packs.ReadAsync(stored, cancellationToken);
             }
             catch (DamagedPackException exception)
             {
+                if (await AreLostInRegionsAsync(history.Subscriber, [chunk], cancellationToken))
+                    continue;
                 replay.Unreadable.Add(stored.Pack);
                 return $"is missing a part of a photo or large item. {exception.Message}";
             }
         }
 
         return null;
+    }
+
+    // No backup can supply what the regions lack too. The loss search reports that, and an operator can give it up.
+    private async Task<bool> AreLostInRegionsAsync(LedgerId id, List<BlobHash> chunks, CancellationToken cancellationToken)
+    {
+        var blobs = regions.NewBlobs(id);
+        try
+        {
+            foreach (var chunk in chunks)
+            {
+                if (await blobs.Blobs.TryReadAsync(blobs.Keys.Content(chunk), chunk, cancellationToken) is not null)
+                    return false;
+            }
+
+            return true;
+        }
+        catch (ReplicationException)
+        {
+            // The regions may have it, so the vault's gap counts.
+            return false;
+        }
     }
 
     // Reads the regions' state at the vault's last entry, which may be before the head, because phones keep writing.

@@ -43,7 +43,7 @@ internal sealed class SubscriberCatchUp(LedgerSettings settings, PackReader pack
                 return new CatchUpResult(CatchUpEffect.None) { Missing = repaired?.Describe(history.Subscriber) };
         }
 
-        if (head is null && await HasLongerRemainsAsync(history.Subscriber, relation, cancellationToken))
+        if (head is null && await HeadSalvage.FindEndAsync(settings, history.Subscriber, cancellationToken) > relation.Newest.Sequence)
         {
             // With this record the subscriber is on hold, and not unknown (rule L3).
             await new LedgerExistence(settings, history.Subscriber).ReachAsync(ExistenceStage.Active, cancellationToken);
@@ -57,12 +57,6 @@ internal sealed class SubscriberCatchUp(LedgerSettings settings, PackReader pack
 
     private static bool IsErased(VaultHistory history, LedgerHead? head) =>
         history.IsEnded && head?.Sequence < history.Tip.Sequence && StateSummary.Read(head) is not { IsDeleted: true };
-
-    private async Task<bool> HasLongerRemainsAsync(LedgerId id, HistoryRelation relation, CancellationToken cancellationToken)
-    {
-        var remains = await LedgerSalvage.ListAsync<SubscriberState>(settings, id, cancellationToken);
-        return remains.Any(remain => remain.History.End.Sequence > relation.Newest.Sequence);
-    }
 
     private async Task<CatchUpResult> ContinueAsync(VaultHistory history, HistoryRelation relation, CancellationToken cancellationToken)
     {

@@ -50,7 +50,8 @@ internal static class ResyncEndpoint
     private static string? FindObstacle(UpgradeWatch? upgrade) => upgrade?.Report switch
     {
         null => "This process does not know whether the upgrade is finalized. Use the admin API of a silo that is ready.",
-        { Finalized: false } => "The upgrade is not finalized, and after a rollback the old version would refuse the edits of resynced devices. "
+        { Finalized: false } when !upgrade.ExcludesVersion5 =>
+            "The upgrade is not finalized, and after a rollback the old version would refuse the edits of resynced devices. "
             + "Use --plain-etags, which brings back missing items, or run pim upgrade finalize first.",
         _ => null,
     };

@@ -12,7 +12,7 @@ namespace OrleansPim.Tests.Releases;
 [Trait("Category", "Slow")]
 public sealed class StoredReleaseTests
 {
-    private const string FirstWithVault = "0.1.0b", FirstWithNewestFormat = "0.6.0";
+    private const string FirstWithVault = "0.1.0b", FirstWithStampedTags = "0.6.0";
 
     /// <summary>The subscriber with segments, a snapshot and the large photo, whose phone keeps reading while the regions are encrypted.</summary>
     private const string LargestAccount = "cy";
@@ -42,7 +42,7 @@ public sealed class StoredReleaseTests
         await ContinueWaitingWorkAsync(release, phones, mailServer);
         await phones.EditAsync("kept");
 
-        await FinalizeAsync(release, phones, isNeeded: IsBefore(version, FirstWithNewestFormat));
+        await FinalizeAsync(release, phones, isNeeded: IsBefore(version, FirstWithStampedTags));
         await release.Node.StopAsync();
         Assert.Empty(await FindPlaintextAsync(release));
         await release.StartAsync();
@@ -119,9 +119,13 @@ public sealed class StoredReleaseTests
             await ResyncAsync(ResyncTags.Plain);
             if (!release.IsSealed)
                 await administration.SealAsync(Stop);
-            Assert.True((await administration.FinalizeUpgradeAsync(Stop)).Finalized);
+        }
+        else
+        {
+            await ResyncAsync(ResyncTags.Renew);
         }
 
+        Assert.True((await administration.FinalizeUpgradeAsync(Stop)).Finalized);
         await ResyncAsync(ResyncTags.Renew);
         await Eventually.HoldsAsync("the regions are encrypted", async () =>
         {
@@ -157,6 +161,7 @@ public sealed class StoredReleaseTests
         await release.RestoreAsync();
         await release.StartAsync();
         phones.IsRestored = true;
+        await release.Administration.ResumeListingsAsync([.. phones.Accounts.Select(account => account.Id)], false, Stop);
 
         await phones.AssertNothingIsLostAsync();
         await AssertLedgersAreSoundAsync(release, phones);

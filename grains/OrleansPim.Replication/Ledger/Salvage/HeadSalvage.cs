@@ -62,6 +62,16 @@ internal static class HeadSalvage
         }
     }
 
+    /// <summary>Finds how far the remaining histories reach in a quorum of regions, such as those that a forced recovery has merged.</summary>
+    /// <returns>The highest sequence; 0 if nothing is left.</returns>
+    /// <exception cref="QuorumUnavailableException">Too few regions can be listed.</exception>
+    public static async Task<long> FindEndAsync(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken)
+    {
+        var listing = await LedgerListing.ReadQuorumAsync(settings, id, cancellationToken);
+        var left = await LeftBlobs.ReadAsync(settings, NewBlobs(settings, id), listing, cancellationToken);
+        return left.FindHistories() is [var longest, ..] ? longest.End.Sequence : 0;
+    }
+
     /// <summary>Creates a head at the end of the remaining history. Its own history is one entry that changes nothing.</summary>
     public static async Task<LedgerHead> WriteAsync(LedgerSettings settings, LedgerBlobs blobs, EntryChain chain, CancellationToken cancellationToken)
     {

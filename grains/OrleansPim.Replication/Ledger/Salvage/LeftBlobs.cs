@@ -24,10 +24,14 @@ internal sealed class LeftBlobs
 
     /// <summary>Reads all snapshots and segments that any region lists.</summary>
     /// <exception cref="QuorumUnavailableException">A region cannot be listed now, or has no vote: the head may be there.</exception>
-    public static async Task<LeftBlobs> ReadAsync(LedgerSettings settings, LedgerBlobs blobs, CancellationToken cancellationToken)
+    public static async Task<LeftBlobs> ReadAsync(LedgerSettings settings, LedgerBlobs blobs, CancellationToken cancellationToken) =>
+        await ReadAsync(settings, blobs, await LedgerListing.ReadAsync(settings, blobs.Keys.Id, cancellationToken), cancellationToken);
+
+    /// <summary>Reads all snapshots and segments of a listing.</summary>
+    public static async Task<LeftBlobs> ReadAsync(LedgerSettings settings, LedgerBlobs blobs, LedgerListing listing, CancellationToken cancellationToken)
     {
         var left = new LeftBlobs(blobs.Keys, settings.Regions);
-        foreach (var (region, listed) in (await LedgerListing.ReadAsync(settings, blobs.Keys.Id, cancellationToken)).Regions)
+        foreach (var (region, listed) in listing.Regions)
         {
             foreach (var key in listed.Keys)
                 (left._holders.TryGetValue(key, out var holders) ? holders : left._holders[key] = []).Add(region.Name);

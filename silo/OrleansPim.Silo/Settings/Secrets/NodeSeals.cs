@@ -24,6 +24,10 @@ internal static class NodeSeals
         if (isInFolder)
             keys.AddRange([file.Read(), .. file.ReadAll()]);
 
+        // Regions from before a rotation need only a former key.
+        if (isRecovery && keys.Count == 0)
+            keys.AddRange(file.ReadAll());
+
         // A single node refuses later, when the regions have named the key.
         if (node.Role != NodeRole.All)
             file.RequireIntact();

@@ -16,8 +16,8 @@ internal sealed partial class Operator(Lifetime life)
     // A finding may wait for a period to pass. The checks together skip 20 minutes.
     private static readonly TimeSpan StatusPause = TimeSpan.FromMilliseconds(500), StatusSkip = TimeSpan.FromSeconds(10);
 
-    // These findings report an event of the last few minutes. A timer ends them, and timers do not follow the lifetime's clock.
-    private static readonly string[] RecentEvents = ["amnesia-guard-tripped", "integrity-violation"];
+    // A timer ends these findings, and timers do not follow the lifetime's clock.
+    private static readonly string[] EndedByTimers = ["amnesia-guard-tripped", "integrity-violation", "vault-not-rehearsed"];
 
     private IAsyncEnumerator<string>? _work;
 
@@ -153,9 +153,6 @@ internal sealed partial class Operator(Lifetime life)
                 }
             }
 
-            // Restore tests follow the backup runs, whose timer does not follow the lifetime's clock.
-            if (findings.Any(finding => finding.Kind == "vault-not-rehearsed"))
-                await RunAsync($"pim vault run{Service.VaultOption}");
             await PauseAsync();
         }
 
@@ -183,7 +180,7 @@ internal sealed partial class Operator(Lifetime life)
         if (status.Output.Length == 0)
             return [new Finding("no answer", "now", Command: null, IsAboutVault: false)];
         var findings = JsonElement.Parse(status.Output).GetProperty("findings").Deserialize<List<Finding>>(JsonSerializerOptions.Web)!;
-        return [.. findings.Where(finding => finding.Urgency != "warning" && !RecentEvents.Contains(finding.Kind))];
+        return [.. findings.Where(finding => finding.Urgency != "warning" && !EndedByTimers.Contains(finding.Kind))];
     }
 
     private async Task<CommandLine> RunAsync(string line)
