@@ -46,7 +46,7 @@ public sealed class LifetimeRegressionTests
         recover Syncing
         """);
 
-    [Fact]
+    [Fact, Trait("Category", "Promise")]
     public Task A_forced_recovery_keeps_the_changes_and_accounts_that_only_the_vault_has() => RunAsync("""
         node
         join ann Listing Token
@@ -59,7 +59,7 @@ public sealed class LifetimeRegressionTests
         recover Syncing
         """);
 
-    [Fact]
+    [Fact, Trait("Category", "Promise")]
     public Task A_full_restore_costs_no_device_without_a_token_its_last_copy() => RunAsync("""
         node
         join ann Listing Mirror

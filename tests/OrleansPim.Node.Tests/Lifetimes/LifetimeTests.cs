@@ -7,8 +7,8 @@ namespace OrleansPim.Tests.Lifetimes;
 /// <summary>Goal: the promises hold where features and disasters meet. Method: random histories, judged by what devices and operators see.</summary>
 public sealed class LifetimeTests(ITestOutputHelper output)
 {
-    // None of these loses a quorum of regions, or has a command that removes photos. docs/internals/lifetimes.md says why others fail.
-    private const string DefaultSeeds = "53,74,153,610";
+    // Each of these once showed a fault. Two are clusters.
+    private const string DefaultSeeds = "1,2,5,6,7,8,10,13,31,225,288,452,610,1133,1225,2575";
 
     /// <summary>The seeds and ranges in <c>PIM_LIFETIMES</c>, such as <c>7,10-20</c>, or else the default ones.</summary>
     public static TheoryData<int> Seeds

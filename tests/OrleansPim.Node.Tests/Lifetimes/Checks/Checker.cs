@@ -70,12 +70,18 @@ internal sealed class Checker(Deployment service, LossReports reports, Action<st
     }
 
     /// <summary>Requires that a device has what the service has. Call it after an audit.</summary>
-    public static void CheckAgreement(Device device)
+    /// <param name="device">The device.</param>
+    /// <param name="hasGivenUp">Whether the operator has given up content that no survivor had.</param>
+    public static void CheckAgreement(Device device, bool hasGivenUp)
     {
         foreach (var fact in device.Account.Items.Where(fact => device.Follows(fact.Key)))
         {
             // A device with a token keeps its side of a change that the service has lost (docs/concepts/limits.md).
             if (device.Kind == DeviceKind.Token && fact.HasLostChange)
+                continue;
+
+            // Such a photo stays unreadable until its owner replaces it, so no audit has settled its value.
+            if (hasGivenUp && fact.Certain is null)
                 continue;
             var mark = device.MarkOf(fact.Key);
             if (mark != fact.Certain?.Mark)

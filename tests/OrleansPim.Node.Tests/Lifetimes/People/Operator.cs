@@ -27,6 +27,9 @@ internal sealed partial class Operator(Lifetime life)
     /// <summary>Whether the operator has put back copies of a quorum of regions, and has not yet acted on that.</summary>
     public bool HasPutBackCopies { get; set; }
 
+    /// <summary>Whether the operator has accepted the loss of photos or history.</summary>
+    public bool HasGivenUp { get; private set; }
+
     private Deployment Service => life.Service;
 
     /// <summary>Makes the operator begin again with the doctor.</summary>
@@ -187,6 +190,7 @@ internal sealed partial class Operator(Lifetime life)
     {
         var result = await Service.Site.RunAsync($"{Service.Connection} {line}");
         life.Log($"$ {line.Trim()} (exit code {result.ExitCode})\n{result.Output}{result.Error}");
+        HasGivenUp |= result.ExitCode == 0 && line.Contains("pim vault give-up", StringComparison.Ordinal);
         life.Reports.NotePrinted(result.Output + result.Error);
         return result;
     }
