@@ -40,6 +40,9 @@ internal sealed class Account(string id, string password, List<Fact> allFacts)
     /// <summary>The facts about items, whose keys are paths.</summary>
     public IReadOnlyList<Fact> Items => [.. _facts.Values.Where(fact => fact.Key.StartsWith('/'))];
 
+    /// <summary>Whether <see cref="Password"/> is the account's own, and not that of a device which the support desk has added.</summary>
+    public bool HasOwnPassword { get; init; } = true;
+
     /// <summary>The folders that only one step fills and deletes. Their photos are too many to follow.</summary>
     public string ArchivePrefix => $"{FolderOf(ItemKind.Photo)}archive-";
 

@@ -101,7 +101,10 @@ internal static class CarrierSteps
             return;
         var id = JsonElement.Parse(answer.Text).GetProperty("account").GetProperty("id").GetString()!;
         if (await CreatePasswordAsync(life, $"subscribers/{id}/devices/browser") is { } password)
-            await EquipAsync(life, step.Words[0], new Account(id, password, life.Facts), former.Devices.Select(device => device.Kind));
+        {
+            var successor = new Account(id, password, life.Facts) { HasOwnPassword = false };
+            await EquipAsync(life, step.Words[0], successor, former.Devices.Select(device => device.Kind));
+        }
     }
 
     private static Task SignOutAsync(Lifetime life, Device device, Step step) =>

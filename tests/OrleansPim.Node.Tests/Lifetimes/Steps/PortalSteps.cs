@@ -35,6 +35,10 @@ internal static class PortalSteps
     {
         if (await PressAsync(life, account, "/devices", Confirmation) is null)
             return;
+
+        // The portal asks for the account's own password, so a person without it calls the support desk.
+        if (!account.HasOwnPassword)
+            await life.Service.RunAsync($"pim subscriber resume-listings {account.Id}");
         life.Log($"{account.Id} confirms.");
         foreach (var fact in account.Items)
         {
