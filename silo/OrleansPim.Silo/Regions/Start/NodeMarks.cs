@@ -1,5 +1,4 @@
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Silo.Settings;
