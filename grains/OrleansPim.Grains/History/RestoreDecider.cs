@@ -175,12 +175,10 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
             return;
         }
 
-        if (existing is not null && PhotoScope.Includes(then.Id) && scope.PausesForPhotos && ItemTag.Of(existing) != ItemTag.Of(item))
-        {
-            if (AwaitsPause(then.Id))
-                return;
-            _removedPhotos++;
-        }
+        var replacesPhoto = existing is not null && PhotoScope.Includes(then.Id) && scope.PausesForPhotos && ItemTag.Of(existing) != ItemTag.Of(item);
+        if (replacesPhoto && AwaitsPause(then.Id))
+            return;
+        _removedPhotos += replacesPhoto ? 1 : 0;
 
         // Properties that are too large for any entry are set one by one afterwards.
         var isWhole = ItemReturn.IsWhole(item);

@@ -32,7 +32,8 @@ internal static class PauseText
         {
             yield return isDryRun
                 ? $"Newer photos that would be removed or replaced: {Count(removedPhotos)}. Add --keep-photos to keep them."
-                : $"Newer photos removed or replaced: {Count(removedPhotos)}. The listings of photos are paused, so that devices keep their originals. {Remedy}";
+                : $"Newer photos removed or replaced: {Count(removedPhotos)}. "
+                    + $"The listings of photos are paused, so that devices keep their originals. {Remedy}";
         }
 
         if (expired is null)

@@ -187,7 +187,8 @@ internal sealed class Triage
 
     private Verdict WithoutKey(string key)
     {
-        var cause = $"Integrity key {key} is neither in the settings nor in the data folder, so no subscriber is served. The key may only be missing from this shell.";
+        var cause = $"Integrity key {key} is neither in the settings nor in the data folder, so no subscriber is served. "
+            + "The key may only be missing from this shell.";
         if (!Vault.IsForeign && (Vault.IsLocked || Vault.Keys.Contains(key)))
             return RestoreKeys(cause);
         if (Vault.Condition is VaultCondition.Unreachable or VaultCondition.Unnamed)
