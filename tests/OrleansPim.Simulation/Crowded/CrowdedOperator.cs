@@ -74,7 +74,7 @@ internal sealed class CrowdedOperator(CrowdedBook book, SimulatedProcess process
         await ListDevicesAsync(account);
     }
 
-    /// <summary>Puts the subscriber on hold with a token of an unknown epoch, revokes a device, and ends the hold with its activation.</summary>
+    /// <summary>Puts the subscriber on hold with a token of an unknown epoch, revokes a device, and removes the hold.</summary>
     public async Task RevokeOnHoldAsync(CrowdedAccount account, Login login)
     {
         var (silo, id) = (book.SiloOf(process), new RequestId(_world.Ids.NextId()));
@@ -86,6 +86,7 @@ internal sealed class CrowdedOperator(CrowdedBook book, SimulatedProcess process
         login.IsRevoked = true;
         if ((await silo.Holds.FindRevocationsAsync(account.History.Id, CancellationToken.None)).Any(pending => pending.Device == login.Device.Value))
             _world.Reach(CrowdedPaths.RevokedOnHold);
+        await silo.ForgetHoldAsync(account.History);
         await silo.DeactivateAsync(account.History.Index);
     }
 

@@ -65,6 +65,8 @@ internal sealed class CrowdedScenario : Scenario
         Complete(() => ConvergeAsync(healer, HoldRegister.Name, mayBeAbsent: true, static _ => Task.CompletedTask), "the pending revocations converge");
         foreach (var process in World.Living)
             Complete(() => EndHoldsAsync(process), $"{process.Gate.Name} ends its holds");
+        foreach (var process in World.Living)
+            Complete(() => _book.SiloOf(process).Holds.RefreshAsync(CancellationToken.None), $"{process.Gate.Name} learns that the holds have ended");
         foreach (var account in _book.Accounts)
             CheckProgress(account, healer);
         foreach (var process in World.Living)
@@ -112,9 +114,8 @@ internal sealed class CrowdedScenario : Scenario
         {
             while (!await silo.DeactivateAsync(account.History.Index))
                 await Task.Delay(TimeSpan.FromMilliseconds(100), process.Clock);
+            await silo.ForgetHoldAsync(account.History);
         }
-
-        await silo.Holds.RefreshAsync(CancellationToken.None);
     }
 
     // The silos that lived through the faults must recover too: a leaked reservation or queue unit would show only there.

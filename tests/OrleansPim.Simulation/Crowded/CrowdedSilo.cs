@@ -99,6 +99,15 @@ internal sealed class CrowdedSilo : IDisposable
         return true;
     }
 
+    /// <summary>Removes the subscriber's stored hold, whose token the scenario has made up, so that no ledger ever passes it.</summary>
+    public async Task ForgetHoldAsync(SubscriberHistory history)
+    {
+        await Holds.RefreshAsync(CancellationToken.None);
+        if (await Holds.FindHoldAsync(history.Id, notBefore: long.MinValue, CancellationToken.None) is { } hold)
+            Holds.NoteEnded(hold);
+        await Holds.RefreshAsync(CancellationToken.None);
+    }
+
     /// <summary>Ends all activations.</summary>
     /// <exception cref="Violation">Memory or a unit of the queue stays taken.</exception>
     public async Task EndAsync()

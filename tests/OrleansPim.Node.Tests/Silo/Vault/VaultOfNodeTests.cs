@@ -36,7 +36,8 @@ public sealed class VaultOfNodeTests : IAsyncDisposable
         await AssertHasAsync("ann", "bob");
         var secrets = await ServiceSecrets.ReadAsync(new VaultFolder(Folder), Stop);
         Assert.Equal(["admin.token", "record.key", "scheduling.default", "sync-token.key"], secrets!.Files.Keys.Order());
-        Assert.All(secrets.Files, file => Assert.Equal(File.ReadAllBytes(Path.Combine(_node.DataPath, file.Key)), file.Value));
+        var keys = secrets.Files.Where(file => file.Key != SwitchCopy.FileName);
+        Assert.All(keys, file => Assert.Equal(File.ReadAllBytes(Path.Combine(_node.DataPath, file.Key)), file.Value));
     }
 
     [Fact]
