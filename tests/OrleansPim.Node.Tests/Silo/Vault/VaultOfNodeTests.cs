@@ -1,5 +1,6 @@
 using System.Net;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Silo.Vault;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Vault.Intake;
 using OrleansPim.Vault.Secrets;
