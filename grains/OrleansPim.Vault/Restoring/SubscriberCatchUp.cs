@@ -68,7 +68,9 @@ internal sealed class SubscriberCatchUp(LedgerSettings settings, PackReader pack
         if (await TryLoadAsync(id, head, cancellationToken) is not { } state)
         {
             var replaces = contains == true && (await commit.ReplayAsync(known: null, cancellationToken)).Lost.Count == 0;
-            return replaces ? await commit.WriteAsync(known: null, CatchUpEffect.Continued, cancellationToken) : new CatchUpResult(CatchUpEffect.None);
+            if (!replaces)
+                return new CatchUpResult(CatchUpEffect.None);
+            return await commit.WriteAsync(known: null, CatchUpEffect.Continued, cancellationToken);
         }
 
         var known = new LedgerMemory<SubscriberState>(state, head.Chain);
@@ -80,7 +82,9 @@ internal sealed class SubscriberCatchUp(LedgerSettings settings, PackReader pack
 
         // An epoch has one history, unless the regions were served after a rollback. The vault would then have a fork.
         var isLaterInEpoch = contains is null && newest.Epoch == state.Epoch && history.ForkTip is null;
-        return isLaterInEpoch ? await commit.WriteAsync(known, CatchUpEffect.Continued, cancellationToken) : new CatchUpResult(CatchUpEffect.Forked);
+        if (!isLaterInEpoch)
+            return new CatchUpResult(CatchUpEffect.Forked);
+        return await commit.WriteAsync(known, CatchUpEffect.Continued, cancellationToken);
     }
 
     private async Task<SubscriberState?> TryLoadAsync(LedgerId id, LedgerHead head, CancellationToken cancellationToken)

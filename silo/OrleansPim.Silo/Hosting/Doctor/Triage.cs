@@ -38,8 +38,9 @@ internal sealed class Triage
     private string NewerThanRegions => LossTexts.OfRegions(Vault, _found.Folder.HadVault);
 
     // Another loss has struck the regions that a restore was filling.
-    private bool IsRestoreOvertaken =>
-        _found.HasSubscribers && (!_found.HasQuorum || (!_found.IsInFirstPhase && (_found.IsRolledBack || _found.Recovery is not null)));
+    private bool IsRestoreOvertaken => _found.HasSubscribers && (!_found.HasQuorum || AwaitsRecovery);
+
+    private bool AwaitsRecovery => !_found.IsInFirstPhase && (_found.IsRolledBack || _found.Recovery is not null);
 
     // The loss that no evidence can show.
     private string UndetectedCopies => "Copies of regions from one moment cannot be recognized if the data folder is as old, or was lost. "
