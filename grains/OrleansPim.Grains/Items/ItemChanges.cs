@@ -1,6 +1,7 @@
 using Orleans.Concurrency;
 using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Errors;
@@ -34,6 +35,8 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
     public async Task<ChangeResult> RunAsync(ChangeRequest request, Func<SubscriberState, RefusalReason?>? authorize, CancellationToken cancellationToken)
     {
         var arrivedAt = subscriber.Settings.Time.GetTimestamp();
+        if (LostEdits.MayApplyTo(subscriber.Id, request))
+            request = await RebaseAsync(request, arrivedAt, cancellationToken);
         ISchedulingStep? scheduling = null;
         long? firstSequence = null;
         while (true)
@@ -67,6 +70,13 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
                 throw new FencedException("The request is too old: another activation may have executed it, and its id may no longer be remembered.");
             return scheduling.Amend(state, entry);
         }
+    }
+
+    private async Task<ChangeRequest> RebaseAsync(ChangeRequest request, long arrivedAt, CancellationToken cancellationToken)
+    {
+        ChangeRules.Check(request);
+        var ledger = await changes.OpenAsync(arrivedAt, cancellationToken);
+        return LostEdits.Rebase(ledger.Committed, request);
     }
 
     private async Task<ChangeResult> CommitAsync(

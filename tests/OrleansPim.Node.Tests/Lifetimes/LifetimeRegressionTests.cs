@@ -70,6 +70,19 @@ public sealed class LifetimeRegressionTests
         recover Syncing
         """);
 
+    [Theory, InlineData(0), InlineData(2), InlineData(3)]
+    public Task A_phone_keeps_its_edit_of_a_lost_version_or_item(int item) => RunAsync($"""
+        node
+        join ann Token
+        add ann Token 1
+        backup
+        edit ann Token 0
+        add ann Token 1
+        regions Lost Lost Lost
+        recover Offline
+        edit ann Token {item}
+        """);
+
     [Fact]
     public Task An_operator_who_has_put_back_two_regions_is_told_to_mount_the_third() => RunAsync("""
         node

@@ -88,6 +88,10 @@ internal static class EarlyRefusal
         var request = call.Http.Request;
         if (request.ContentLength <= PutItem.MaximumInlineLength && request.Headers.Expect.Count == 0)
             return;
+
+        // Only the grain knows whether the tag of a contact or an event may name a lost version (rule L12).
+        if (call.Path.Collection.Kind != CollectionKind.Photos)
+            condition = condition with { IfMatch = null };
         await CheckAsync(call, condition, request.ContentLength);
     }
 

@@ -24,7 +24,7 @@ internal sealed class Fact(string account, string key)
     /// <summary>What a person chose last.</summary>
     public Value Wanted { get; private set; } = Value.Absent;
 
-    /// <summary>Whether the service was ever seen without a change that it had acknowledged.</summary>
+    /// <summary>Whether the service was ever seen with a value from before an acknowledged change, which a disaster may have taken.</summary>
     public bool HasLostChange { get; private set; }
 
     /// <summary>All values that a person has entered.</summary>
@@ -76,7 +76,10 @@ internal sealed class Fact(string account, string key)
         if (index < Floor)
             throw new Violation(Rule.LeastLoss, $"The service has {new Value(mark)} for {this}, instead of {string.Join(" or ", Possible)}.");
         var lostAt = _history.Skip(index + 1).Min(entry => entry.AcknowledgedAt);
-        HasLostChange |= lostAt is not null;
+
+        // A change and its undo leave the same value, whether both were lost or neither.
+        var earliest = _history.FindIndex(Floor, entry => entry.Value.Mark == mark);
+        HasLostChange |= _history.Skip(earliest).Any(entry => entry.AcknowledgedAt is not null && entry.Value.Mark != mark);
         Attempt(_history[index].Value);
         Floor = Count - 1;
         return lostAt;

@@ -1,0 +1,178 @@
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Stores.Sqlite;
+using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Cli;
+using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Silo.Hosting.Doctor;
+
+namespace OrleansPim.Tests.Silo.Vault;
+
+/// <summary>Goal: a recovery uses all evidence that is left, and believes none that is outdated. Method: a node, a phone and pim.</summary>
+[Trait("Category", "Slow")]
+public sealed class RecoveryEvidenceTests : IAsyncDisposable
+{
+    private readonly Site _site = new();
+
+    private Phone _phone = null!;
+    private int _contacts;
+
+    private string Witness => Path.Combine(_site.Data, "witness");
+
+    private string Begin => $"pim recover begin --vault {_site.Vault} --data {_site.Data}";
+
+    [Fact]
+    public async Task Lost_head_is_not_replaced_by_the_vault_if_the_region_has_later_changes()
+    {
+        await BeginAsync();
+        await ChangeWithoutBackupAsync(contacts: 400);
+        LoseRegions("beta", "gamma");
+        await DeleteHeadAsync("alpha");
+
+        var begun = await _site.RunAsync(Begin);
+        await _site.StartAsync();
+        await _site.AwaitAllVotesAsync();
+        (await _site.RunAsync("pim subscriber accept-loss ann")).Succeeded();
+
+        Assert.Contains("ann has lost its head", begun.Output, StringComparison.Ordinal);
+        Assert.Equal(200, (await Connect().GetAsync($"{_phone.Contacts}100.vcf")).Code);
+    }
+
+    [Fact]
+    public async Task Refused_hold_of_all_subscribers_keeps_the_marks()
+    {
+        await BeginAsync();
+        await _site.StopAsync();
+        LoseRegions("alpha", "beta", "gamma");
+
+        var begun = await _site.RunAsync($"{Begin} --hold-all");
+
+        Assert.NotEqual(0, begun.ExitCode);
+        Assert.True(File.Exists(Witness));
+    }
+
+    [Fact]
+    public async Task Marks_that_are_older_than_the_vault_lift_no_hold()
+    {
+        await BeginAsync();
+        var bob = await AddSubscriberAsync("bob");
+        await _site.StopAsync();
+        var oldData = Copy(_site.Data);
+        await _site.StartAsync();
+        await AddContactsAsync(1);
+        await _site.StopAsync();
+        PutBack(oldData, _site.Data);
+        LoseRegions("beta", "gamma");
+
+        var begun = await _site.RunAsync(Begin);
+        await _site.StartAsync();
+        await _site.AwaitAllVotesAsync();
+
+        // Bob's mark agrees with the region and the vault, but it would not show a change after the last backup.
+        Assert.Contains("that folder is an old copy too", begun.Output, StringComparison.Ordinal);
+        Assert.Equal(503, (await bob.At(_site.Node!.GatewayAddress).PropfindAsync(bob.Contacts, 1, "<getetag/>")).Code);
+    }
+
+    [Fact]
+    public async Task Full_restore_pauses_all_listings_of_an_account_whose_mark_is_ahead_of_the_vault()
+    {
+        await BeginAsync();
+        var bob = await AddSubscriberAsync("bob");
+        await ChangeWithoutBackupAsync(contacts: 1);
+        LoseRegions("alpha", "beta", "gamma");
+
+        (await _site.RunAsync("pim vault restore --all")).Succeeded();
+        await _site.StartAsync();
+
+        Assert.Equal(503, (await Connect().PropfindAsync(_phone.Contacts, 1, "<getetag/>")).Code);
+        Assert.Equal(503, (await Connect().PropfindAsync("/dav/calendars/ann/", 1, "<displayname/>")).Code);
+        Assert.Equal(207, (await bob.At(_site.Node!.GatewayAddress).PropfindAsync(bob.Contacts, 1, "<getetag/>")).Code);
+    }
+
+    [Fact]
+    public async Task Region_is_not_refilled_on_the_volume_above_its_unmounted_disk()
+    {
+        var disk = Path.Combine(_site.Folder, "disk");
+        var folder = Path.Combine(disk, "alpha");
+        _site.SetRegions("alpha", "beta", "gamma");
+        _site.Settings["Pim__Regions__0__Path"] = folder;
+        await BeginAsync();
+        await _site.StopAsync();
+        var memory = new NodeMemoryFile(_site.Data);
+        memory.Write(memory.Read()! with { Volumes = new Dictionary<string, string> { [folder] = disk } });
+        Directory.Delete(folder, recursive: true);
+
+        await _site.StartAsync();
+        await AddContactsAsync(1);
+        var diagnosis = await _site.RunAsync("pim doctor");
+
+        Assert.Contains("Its disk is not mounted", diagnosis.Output, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(folder));
+    }
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    private static string Copy(string folder)
+    {
+        NewerRegionsTests.Copy(folder, $"{folder}-copy");
+        return $"{folder}-copy";
+    }
+
+    private static void PutBack(string copy, string folder)
+    {
+        Directory.Delete(folder, recursive: true);
+        Directory.Move(copy, folder);
+    }
+
+    private async Task BeginAsync()
+    {
+        _site.Settings["Pim__Vault__Interval"] = "01:00:00";
+        await _site.StartAsync();
+        _phone = await AddSubscriberAsync("ann");
+        await AddContactsAsync(1);
+    }
+
+    private async Task<Phone> AddSubscriberAsync(string id)
+    {
+        var added = await _site.AskAsync($"pim subscriber add {id}");
+        return new Phone(_site.Node!.GatewayAddress, SubscriberId.Parse(id), added.GetProperty("password").GetString());
+    }
+
+    private Phone Connect() => _phone.At(_site.Node!.GatewayAddress);
+
+    private async Task AddContactsAsync(int count)
+    {
+        for (var added = 0; added < count; added++)
+        {
+            var uid = $"{++_contacts}";
+            (await Connect().PutCardAsync($"{uid}.vcf", Samples.Card(uid))).EnsureSuccess();
+        }
+    }
+
+    // Leaves the node stopped.
+    private async Task ChangeWithoutBackupAsync(int contacts)
+    {
+        await _site.StopAsync();
+        var earlierVault = Copy(_site.Vault);
+        await _site.StartAsync();
+        await AddContactsAsync(contacts);
+        await _site.StopAsync();
+        PutBack(earlierVault, _site.Vault);
+    }
+
+    private void LoseRegions(params string[] names)
+    {
+        foreach (var name in names)
+            Directory.Delete(_site.RegionPath(name), recursive: true);
+    }
+
+    private async Task DeleteHeadAsync(string region)
+    {
+        var stop = TestContext.Current.CancellationToken;
+        var key = new BlobKey("heads/ann");
+        await using var store = new SqliteRegionStore(_site.RegionPath(region));
+        var head = await store.ReadAsync(key, stop);
+        Assert.True(await store.TryDeleteAsync(key, head!.Value.Version, stop));
+    }
+}
