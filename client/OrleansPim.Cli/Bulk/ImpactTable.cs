@@ -33,6 +33,12 @@ internal static class ImpactTable
             printer.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers with data missing from all regions: {report.Incomplete:N0}."));
         foreach (var one in report.Subscribers.Where(one => one.State is AffectedSubscriber.Incomplete or AffectedSubscriber.PastIncomplete or AffectedSubscriber.DeviceAhead))
             printer.Line($"{one.Id}: {one.Detail}");
+        if (report.Incomplete > 0)
+        {
+            printer.Line("First run pim vault repair with these ids, and then pim scrub. Only if no vault has the photos, accept their loss:");
+            printer.Line("  pim vault give-up");
+        }
+
         if (report.Held > 0)
         {
             var missing = report.Subscribers.Any(one => one is { State: AffectedSubscriber.Held, MayBeMissing: not null })

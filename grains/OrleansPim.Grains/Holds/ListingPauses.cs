@@ -55,6 +55,14 @@ internal static class ListingPauses
             throw UnavailableException.OfPausedListing();
     }
 
+    /// <summary>Checks a sync whose token shares no entry with the ledger. It gets all items, which would replace the device's lost versions.</summary>
+    /// <exception cref="UnavailableException">Any listing is paused for the caller. The token proves the gap, so a partial pause counts too.</exception>
+    public static void CheckUnrelatedToken(SubscriberState state)
+    {
+        if (Find(state) is not null && IsDeviceCalling())
+            throw UnavailableException.OfPausedListing();
+    }
+
     /// <summary>Whether a pause that nobody has confirmed yet lacks some listings of a <see cref="KnownGap"/>.</summary>
     public static bool IsPartial(SubscriberState state) => Find(state) is { } pause && !pause.Listings.HasFlag(KnownGap);
 

@@ -67,7 +67,7 @@ internal sealed class HighWaterMarks(
     /// <param name="sequence">The entry.</param>
     public void Record(SubscriberState state, long sequence)
     {
-        witness.Note(id, new LedgerSighting(state.Epoch, sequence));
+        witness.Note(id, new LedgerSighting(state.Epoch, sequence) { IsDeleted = state.IsDeleted });
         signal.Raise();
     }
 

@@ -194,7 +194,7 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
 
     // Proof of rule L3. Provisioning writes the head, then marks the existence record Active, and only then acknowledges. If the first read finds no head:
     // 1. The existence record is Active. Then the head was written, possibly after the first read. If a second read finds none, the head is lost: hold.
-    // 2. A mark exists. Then a quorum once stored a head: hold.
+    // 2. A mark exists. Then a quorum once stored a head: hold. A deleted account is the exception, because the vault erases it.
     // 3. A full restore is in its first phase. Then the vault may still have the subscriber: hold.
     // 4. Otherwise no provisioning was acknowledged before this opening began, and the subscriber is unknown.
     private async Task<Ledger<SubscriberState>?> OpenAsync(OpenPriority purpose, bool mayBePartial, Admission? admission)
@@ -233,9 +233,10 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
         var isActive = ledger is null && await subscriber.Existence.ReadAsync(CancellationToken.None) == ExistenceStage.Active;
         if (isActive)
             ledger = await TryReadAsync(new LedgerOpening<SubscriberState> { BeforeLoad = opening.BeforeLoad });
+        var hasMark = marks.Exists(mark => !mark.IsDeleted);
         if (ledger is not null)
             await CheckAsync(ledger, marks);
-        else if (isActive || marks.Count > 0 || subscriber.Hold is { Reason: HeldReason.Lost, Epoch: not null } || restore?.Cause == RecoveryCause.Restored)
+        else if (isActive || hasMark || subscriber.Hold is { Reason: HeldReason.Lost, Epoch: not null } || restore?.Cause == RecoveryCause.Restored)
             throw subscriber.Holds.PlaceForMissingHead(marks, restore);
         else if (subscriber.Hold is { Reason: HeldReason.Recovering, Sequence: null })
             subscriber.Holds.Lift(); // The hold of case 3 ends: the vault did not have this id.

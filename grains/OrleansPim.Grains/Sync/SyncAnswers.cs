@@ -52,6 +52,8 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
             subscriber.Marks.RecordDeviceAhead(request.Device, request.Since, common);
             if (ListingPauses.IsPartial(state))
                 changes.RunInBackground(DeviceId.Administration, (current, _) => ListingPauses.DecideKnownGap(current));
+            if (common == 0)
+                ListingPauses.CheckUnrelatedToken(state);
         }
 
         if (request is { Epoch: null, Since: 0 })
@@ -76,6 +78,8 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
     /// <summary>Answers with the first page of all items, and of the removals after a sequence.</summary>
     public SyncPage? SendAll(SubscriberState state, SyncRequest request, long removalsAfter = long.MaxValue)
     {
+        // The device would replace its lost versions with these.
+        ListingPauses.CheckListing(state, request.Collection);
         var first = request with { Epoch = null, Since = 0, AtLeast = 0 };
         return Check(state, first, StateReads.Sync(state, first, removalsAfter));
     }

@@ -63,7 +63,9 @@ internal sealed class RegionRecovery(RepairContext context)
     {
         var (region, configuration) = (store.Region, survivors.Configuration);
         var named = configuration.Incarnations[region.Name];
-        if (store.Marker is { Role: MarkerRole.Survivor } begun && begun.Incarnation != named && begun.ConfigurationId == configuration.ConfigurationId)
+
+        // An old copy may have the marker of an earlier recovery, whose incarnation has ended.
+        if (store.Marker is { Role: MarkerRole.Survivor } begun && begun.Replaces == named && begun.ConfigurationId == configuration.ConfigurationId)
             return begun;
         if (store.MarkerVersion is null)
             await region.Store.CreateAsync(cancellationToken);

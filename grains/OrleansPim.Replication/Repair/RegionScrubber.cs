@@ -118,6 +118,9 @@ public sealed class RegionScrubber
         _stage = ScrubStage.Waiting;
     }
 
+    /// <inheritdoc cref="GivenUpLosses.Request"/>
+    internal void GiveUp(IEnumerable<LedgerId> ids) => _lossSearch?.GivenUp.Request(ids);
+
     /// <summary>
     /// Determines whether a region has no known missing data: it is readable, was compared after its last outage, and its missed writes are repaired.
     /// </summary>

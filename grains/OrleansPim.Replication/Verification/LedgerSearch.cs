@@ -149,4 +149,7 @@ internal sealed record LedgerLoss(IReadOnlyList<BlobKey> Needed, IReadOnlyList<B
 
     /// <summary>Whether something is missing.</summary>
     public bool IsAny => Needed.Count + Past.Count > 0;
+
+    /// <summary>Whether the current state can be loaded, and lacks at most parts of photos and long items.</summary>
+    public bool NeedsOnlyContent => Needed.All(key => key.Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal));
 }

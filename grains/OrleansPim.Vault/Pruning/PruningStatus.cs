@@ -46,8 +46,12 @@ internal sealed record PruningStatus(DateTimeOffset Since, bool IsRecorded, int 
             MissingRecoveryKeys = note?.MissingRecoveryKeys ?? [],
         };
 
-        // The time of a deletion is forgotten with its packs, which is long after the deadline. A pruning before the key could expire says nothing about it.
-        bool IsOverdue(SubscriberTip tip) => tip is { IsEnded: true, EndedKeys.Count: > 0 } && !(now - tip.DeletedAt <= ErasureDeadline)
+        // The time of a deletion is forgotten with its packs. A pruning deletes them long after the deadline, but damage may take them at any time.
+        bool IsPastDeadline(SubscriberTip tip) =>
+            tip.DeletedAt is { } deletedAt ? now - deletedAt > ErasureDeadline : index is { Damaged.Count: 0, Missing.Count: 0 };
+
+        // A pruning before the key could expire says nothing about it.
+        bool IsOverdue(SubscriberTip tip) => tip is { IsEnded: true, EndedKeys.Count: > 0 } && IsPastDeadline(tip)
             && (note is null || note.StartedAt - tip.DeletedAt < AccountRemoval.Grace + SheetExpiry.Patience || tip.EndedKeys.Any(kept.Contains));
     }
 }

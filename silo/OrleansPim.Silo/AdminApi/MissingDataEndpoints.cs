@@ -1,8 +1,10 @@
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
@@ -23,8 +25,8 @@ internal static class MissingDataEndpoints
     }
 
     private static async Task<IResult> GiveUpAsync(
-        GiveUpRequest request, MissingDataRound round, RegionSet regions, RegionRecoverer recoverer, TimeProvider time, AdminRequest admin,
-        CancellationToken cancellationToken)
+        GiveUpRequest request, MissingDataRound round, RegionSet regions, RegionRecoverer recoverer, RegionScrubber scrubber, TimeProvider time,
+        AdminRequest admin, CancellationToken cancellationToken)
     {
         var recoveries = regions.Recoveries;
         if (RecoveryReporter.ProgressOf(recoveries, time.GetUtcNow()) is { IsStopped: false, ReportedAt: not null })
@@ -43,6 +45,7 @@ internal static class MissingDataEndpoints
         return await admin.RunAsync(kind, ids, async () =>
         {
             await round.GiveUpAsync(ids, cancellationToken);
+            scrubber.GiveUp(ids.Select(id => new LedgerId(id)));
             try
             {
                 if (!request.EndsRestore || recoveries.Restore is not { } restore)

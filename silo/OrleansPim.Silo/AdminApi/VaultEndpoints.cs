@@ -102,7 +102,7 @@ internal static class VaultEndpoints
     // The backup run continues if the request is aborted.
     private static Task<IResult> RunAsync(bool? begin, VaultKeeper keeper, StatusReader status, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind($"bring the vault up to date{(begin == true ? ", and begin a new one if it is gone" : "")}"), async () =>
-            TypedResults.Ok(status.Describe(await keeper.RunAsync(begin == true).WaitAsync(cancellationToken))));
+            TypedResults.Ok(status.Describe(await keeper.RunAndRetestAsync(begin == true).WaitAsync(cancellationToken))));
 
     // A change of the key that will be refused anyway needs no approval.
     private static ActionKind Lock(VaultLock vault, AuditRule audit) =>

@@ -60,8 +60,9 @@ internal sealed class ImpactSurvey(
         if ((standing.Hold ?? standing.TotalLossHold) is { } hold)
             return Of(id, hold, missingIn) with { IsGone = !isListed };
 
-        var loss = scrubber.Losses?.Found.GetValueOrDefault(new LedgerId(id));
-        if (loss is { Needed.Count: > 0 })
+        var ledger = new LedgerId(id);
+        var loss = scrubber.Losses?.Found.GetValueOrDefault(ledger);
+        if (loss is not null && scrubber.Losses!.IsIncomplete(ledger, loss))
             return New(id, AffectedSubscriber.Incomplete, missingIn, LossAdvice.For(loss)) with { Sequence = standing.Sequence };
 
         // An interrupted creation was never acknowledged, so its missing head is not a loss.

@@ -14,6 +14,7 @@ internal sealed class CatchUpReport(TextWriter console)
     private long _checked;
     private long _continued;
     private long _restored;
+    private long _lacking;
 
     /// <summary>The number of findings that need an operator.</summary>
     public long Problems { get; private set; }
@@ -48,8 +49,10 @@ internal sealed class CatchUpReport(TextWriter console)
 
         if (result.Lost.Count > 0)
             Tell($"{id} is missing changes {string.Join(", ", result.Lost)}.");
-        if (result.Missing is { } missing)
-            Tell(missing);
+        if (result.Missing is not { } missing)
+            return;
+        _lacking++;
+        Tell(missing);
     }
 
     /// <summary>Prints the totals, and how recent the vault is.</summary>
@@ -57,6 +60,8 @@ internal sealed class CatchUpReport(TextWriter console)
     {
         foreach (var gap in audit.Sentences)
             Tell(gap);
+        if (_lacking > 0)
+            _console.WriteLine(RestoreAllReport.DescribePending(_lacking));
         if (UnsealedFiles.Describe(audit.Unsealed) is { } unsealed)
             _console.WriteLine(unsealed);
         var names = string.Join(", ", _named.Order(StringComparer.Ordinal).Concat(_restored > _named.Count ? ["..."] : []));

@@ -99,6 +99,17 @@ internal sealed partial class VaultKeeper(
     /// <returns>The new state, which includes any failure.</returns>
     public Task<VaultState> RunAsync(bool mayBegin = false) => _scheduler.StartNew(() => TakeTurnAsync(mayBegin, _limit.Token), _limit.Token).Unwrap();
 
+    /// <summary>Runs a backup, and then repeats the restore tests that have failed, so that an operator sees the effect of a repair.</summary>
+    /// <inheritdoc cref="RunAsync"/>
+    public async Task<VaultState> RunAndRetestAsync(bool mayBegin)
+    {
+        var state = await RunAsync(mayBegin);
+        if (state.Rehearsals is not { Differing.Count: > 0 })
+            return state;
+        await RehearseAsync();
+        return _state;
+    }
+
     /// <summary>Finds where a subscriber's histories in the regions and in the vault diverge.</summary>
     /// <returns><see langword="null"/> if the subscriber has no fork.</returns>
     /// <exception cref="PimException">The vault or the regions cannot be read now.</exception>
@@ -168,9 +179,11 @@ internal sealed partial class VaultKeeper(
             await ((Task)RunAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (_state.Error is null && !isLast)
                 merging.Wake();
-            await _scheduler.StartNew(() => RehearseAsync(_stopping.Token), CancellationToken.None).Unwrap().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await RehearseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    private Task RehearseAsync() => _scheduler.StartNew(() => RehearseAsync(_stopping.Token), CancellationToken.None).Unwrap();
 
     // Returns early if the vault has disappeared, so that the next run reports it without waiting a whole interval.
     private async Task WaitAsync(TimeSpan delay, CancellationToken cancellationToken)

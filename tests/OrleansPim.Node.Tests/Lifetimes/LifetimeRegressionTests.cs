@@ -84,6 +84,32 @@ public sealed class LifetimeRegressionTests
         """);
 
     [Fact]
+    public Task A_phone_keeps_its_edit_from_between_two_full_restores() => RunAsync("""
+        node
+        join ann Token
+        add ann Token 1
+        backup
+        regions Lost Lost Lost
+        recover Offline
+        edit ann Token 0
+        regions Lost Lost Lost
+        recover Syncing
+        """);
+
+    [Fact]
+    public Task An_account_that_the_vault_has_erased_is_not_created_again_after_a_full_restore() => RunAsync("""
+        node
+        join ann Listing
+        join bob Listing
+        delete-account ann
+        backup
+        days 40
+        backup
+        regions Lost Lost Lost
+        recover Offline
+        """);
+
+    [Fact]
     public Task An_operator_who_has_put_back_two_regions_is_told_to_mount_the_third() => RunAsync("""
         node
         join ann Listing

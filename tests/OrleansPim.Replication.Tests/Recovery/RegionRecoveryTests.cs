@@ -64,6 +64,35 @@ public sealed class RegionRecoveryTests
         Assert.Equal("new", await trial.ReadAsync(after, "heads/never"));
     }
 
+    [Fact]
+    public async Task Copies_from_right_after_an_earlier_recovery_get_new_incarnations()
+    {
+        var trial = new RecoveryTrial();
+        var stores = trial.Cluster.Stores;
+        await trial.WriteAsync(await trial.FormAsync(), "heads/ann", "v1");
+        stores[1].Remove();
+        stores[2].Remove();
+        var first = await trial.StartAsync(Stop);
+        Assert.Null(await trial.BeginAsync(first));
+        var copies = stores.Select(store => store.TakeSnapshot()).ToList();
+        await trial.PassAsync(first, 10);
+        stores[0].Remove();
+        stores[1].Remove();
+        var second = await trial.StartAsync(Stop);
+        Assert.Null(await trial.BeginAsync(second));
+        await trial.PassAsync(second, 10);
+        await trial.WriteAsync(second, "heads/ann", "v2");
+        stores[0].Restore(copies[0]);
+        stores[1].Restore(copies[1]);
+
+        var third = await trial.StartAsync(Stop);
+        Assert.Null(await trial.BeginAsync(third));
+        await trial.InspectAsync(third);
+
+        Assert.True(third.Supervisor.HasQuorum, third.Recoverer.Work?.Failure);
+        Assert.Equal("v2", await trial.ReadAsync(third, "heads/ann"));
+    }
+
     /// <summary>Leaders of before had come further than the region that was left: by their ballots alone what they wrote would look newer than all that came after.</summary>
     [Fact]
     public async Task Changes_since_a_recovery_outlast_a_store_of_before_that_is_found_again()

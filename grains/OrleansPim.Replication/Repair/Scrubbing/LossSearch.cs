@@ -50,8 +50,11 @@ internal sealed class LossSearch(
     /// <summary>The ledgers that reference blobs that no region has, by id.</summary>
     public IReadOnlyDictionary<LedgerId, LedgerLoss> Found => _found;
 
-    /// <summary>The number of found ledgers that lack a blob which their current state needs.</summary>
-    public int Incomplete => _found.Count(ledger => ledger.Value.Needed.Count > 0);
+    /// <summary>The number of found ledgers that are <see cref="IsIncomplete">incomplete</see>.</summary>
+    public int Incomplete => _found.Count(ledger => IsIncomplete(ledger.Key, ledger.Value));
+
+    /// <summary>Returns how many of a ledger's lost parts of photos an operator has given up.</summary>
+    public Func<LedgerId, int> CountGivenUp { get; set; } = static _ => 0;
 
     /// <summary>The number of ledgers checked in this cycle.</summary>
     public long Done => Interlocked.Read(ref _done);
@@ -71,15 +74,23 @@ internal sealed class LossSearch(
     public void Begin(KeyRange range, Func<LedgerId, bool>? hasTurn = null) =>
         (_range, _hasTurn, _next, _after, Cursor, _isOver, _unknown, _done) = (range, hasTurn, [], range.After, range.After, false, 0, 0);
 
+    /// <summary>Whether a ledger lacks a blob that its current state needs, and that no operator has given up.</summary>
+    public bool IsIncomplete(LedgerId id, LedgerLoss loss) => loss.Needed.Count > (loss.NeedsOnlyContent ? CountGivenUp(id) : 0);
+
     /// <summary>Checks ledgers again that were found before, by this or another silo.</summary>
-    public async Task RecheckAsync(IEnumerable<LedgerId> ids, CancellationToken cancellationToken)
+    /// <returns>Those that could be checked.</returns>
+    public async Task<List<LedgerId>> RecheckAsync(IEnumerable<LedgerId> ids, CancellationToken cancellationToken)
     {
+        var known = new List<LedgerId>();
         foreach (var together in ids.Chunk(Lanes))
         {
             var areKnown = await Task.WhenAll(together.Select(id => TryLookAsync(id, cancellationToken)));
-            foreach (var id in together.Where((id, index) => areKnown[index] && !_found.ContainsKey(id)))
-                _verdicts[id] = false;
+            known.AddRange(together.Where((_, index) => areKnown[index]));
         }
+
+        foreach (var id in known.Where(id => !_found.ContainsKey(id)))
+            _verdicts[id] = false;
+        return known;
     }
 
     /// <summary>Returns the ledgers that were found to have a loss, or to have none any more, since <see cref="ClearVerdicts"/>.</summary>

@@ -24,13 +24,20 @@ internal sealed class SharedLossSearch(LossSearch search, ReplicaClock clock, Sh
     private (KeyRange Keys, long Began, long StartedAt)? _step;
     private long _recheckedAt = clock.Timestamp;
 
+    /// <summary>The losses that operators have given up.</summary>
+    public GivenUpLosses GivenUp { get; } = new(search, progress);
+
     /// <summary>Does the work that is due by now.</summary>
     /// <param name="areAllRegionsUsable">Whether a loss can be proven now.</param>
     /// <param name="cancellationToken">Cancels the work.</param>
     public async Task AdvanceAsync(bool areAllRegionsUsable, CancellationToken cancellationToken)
     {
         if (areAllRegionsUsable)
+        {
             await RecheckAsync(cancellationToken);
+            await GivenUp.AdvanceAsync(cancellationToken);
+        }
+
         if (_step is null && await progress.ClaimAsync(static state => state.LossSearch, (_, _, range) => Urgency(range), cancellationToken) is var (keys, due))
         {
             var began = progress.Now;
@@ -122,6 +129,7 @@ internal sealed class SharedLossSearch(LossSearch search, ReplicaClock clock, Sh
         var verdicts = search.ListVerdicts();
         if (verdicts.Any(verdict => IsNews(progress.State, verdict.Key, verdict.Value)))
             await progress.ChangeAsync(Apply, cancellationToken);
+        await GivenUp.LowerAsync(verdicts.Select(verdict => verdict.Key), cancellationToken);
         search.ClearVerdicts();
 
         void Apply(ScrubState state)

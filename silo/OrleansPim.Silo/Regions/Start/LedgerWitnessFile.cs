@@ -123,14 +123,19 @@ internal sealed class LedgerWitnessFile : ILedgerWitness, IDisposable
         return slot.AsSpan(ChecksumAt).SequenceEqual(hash[..(SlotLength - ChecksumAt)]);
     }
 
-    private static LedgerSighting Read(ReadOnlySpan<byte> slot) => new(
-        new Guid(slot[EpochAt..SequenceAt], bigEndian: true), BinaryPrimitives.ReadInt64BigEndian(slot[SequenceAt..]));
+    // A deleted account's sequence is negated. For versions before 0.7.0, every ledger of that epoch passes such a mark.
+    private static LedgerSighting Read(ReadOnlySpan<byte> slot)
+    {
+        var epoch = new Guid(slot[EpochAt..SequenceAt], bigEndian: true);
+        var sequence = BinaryPrimitives.ReadInt64BigEndian(slot[SequenceAt..]);
+        return new LedgerSighting(epoch, Math.Abs(sequence)) { IsDeleted = sequence < 0 };
+    }
 
     private static void Write(byte[] slot, ReadOnlySpan<byte> key, LedgerSighting sighting)
     {
         key[..KeyLength].CopyTo(slot);
         sighting.Epoch.TryWriteBytes(slot.AsSpan(EpochAt), bigEndian: true, out _);
-        BinaryPrimitives.WriteInt64BigEndian(slot.AsSpan(SequenceAt), sighting.Sequence);
+        BinaryPrimitives.WriteInt64BigEndian(slot.AsSpan(SequenceAt), sighting.IsDeleted ? -sighting.Sequence : sighting.Sequence);
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
         SHA256.HashData(slot.AsSpan(0, ChecksumAt), hash);
         hash[..(SlotLength - ChecksumAt)].CopyTo(slot.AsSpan(ChecksumAt));

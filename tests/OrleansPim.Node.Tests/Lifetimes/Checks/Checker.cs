@@ -46,6 +46,15 @@ internal sealed class Checker(Deployment service, LossReports reports, Action<st
         return isComplete;
     }
 
+    /// <summary>Records that an operator has created an account again, because the service had nothing of it.</summary>
+    public void NoteNewStart(Account account)
+    {
+        if (!account.Existence.Wanted.Exists)
+            return;
+        Observe(account.Existence, string.Empty);
+        account.Existence.Acknowledge(Account.On, service.Clock.GetUtcNow());
+    }
+
     /// <summary>Reads an item's mark, which is empty if the item does not exist.</summary>
     /// <returns><see langword="null"/> if the service does not answer that.</returns>
     public async Task<string?> ReadAsync(Account account, string path)
@@ -71,8 +80,8 @@ internal sealed class Checker(Deployment service, LossReports reports, Action<st
 
     /// <summary>Requires that a device has what the service has. Call it after an audit.</summary>
     /// <param name="device">The device.</param>
-    /// <param name="hasGivenUp">Whether the operator has given up content that no survivor had.</param>
-    public static void CheckAgreement(Device device, bool hasGivenUp)
+    /// <param name="lacksPhotos">Whether the operator was told that no survivor has some of the account's photos.</param>
+    public static void CheckAgreement(Device device, bool lacksPhotos)
     {
         foreach (var fact in device.Account.Items.Where(fact => device.Follows(fact.Key)))
         {
@@ -81,7 +90,7 @@ internal sealed class Checker(Deployment service, LossReports reports, Action<st
                 continue;
 
             // Such a photo stays unreadable until its owner replaces it, so no audit has settled its value.
-            if (hasGivenUp && fact.Certain is null)
+            if (lacksPhotos && fact.Certain is null)
                 continue;
             var mark = device.MarkOf(fact.Key);
             if (mark != fact.Certain?.Mark)

@@ -27,8 +27,8 @@ internal sealed partial class Operator(Lifetime life)
     /// <summary>Whether the operator has put back copies of a quorum of regions, and has not yet acted on that.</summary>
     public bool HasPutBackCopies { get; set; }
 
-    /// <summary>Whether the operator has accepted the loss of photos or history.</summary>
-    public bool HasGivenUp { get; private set; }
+    /// <summary>The accounts of which a command has said that no survivor has some of their photos.</summary>
+    public HashSet<string> LackingPhotos { get; } = [];
 
     private Deployment Service => life.Service;
 
@@ -61,6 +61,12 @@ internal sealed partial class Operator(Lifetime life)
 
     [GeneratedRegex(@"\bmount", RegexOptions.IgnoreCase)]
     private static partial Regex AdviceToMount();
+
+    [GeneratedRegex(@"(\S+) is missing [^.]*\d+ parts? of")]
+    private static partial Regex LostPhotos();
+
+    [GeneratedRegex(@"accept-loss (\S+) --history none")]
+    private static partial Regex NewStart();
 
     private static bool IsCommand(string line) => line.StartsWith("  ", StringComparison.Ordinal);
 
@@ -190,8 +196,10 @@ internal sealed partial class Operator(Lifetime life)
     {
         var result = await Service.Site.RunAsync($"{Service.Connection} {line}");
         life.Log($"$ {line.Trim()} (exit code {result.ExitCode})\n{result.Output}{result.Error}");
-        HasGivenUp |= result.ExitCode == 0 && line.Contains("pim vault give-up", StringComparison.Ordinal);
         life.Reports.NotePrinted(result.Output + result.Error);
+        LackingPhotos.UnionWith(LostPhotos().Matches(result.Output).Select(match => match.Groups[1].Value));
+        if (result.ExitCode == 0 && NewStart().Match(line) is { Success: true } start)
+            life.Checker.NoteNewStart(life.Accounts.Single(account => account.Id == start.Groups[1].Value));
         return result;
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Clustering.Hosting;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Repair;
@@ -22,6 +23,8 @@ internal sealed class Deployment : IAsyncDisposable
 
     // The settings that the service manager gives each process.
     private readonly Dictionary<string, string> _settings = [];
+
+    private string? _vaultAddress;
 
     public Deployment(bool isCluster)
     {
@@ -229,8 +232,13 @@ internal sealed class Deployment : IAsyncDisposable
             return settings;
         settings["Pim__Role"] = member.Split('-')[0];
         settings["Pim__DataPath"] = Path.Combine(Disks.Machines, member);
-        if (member is FirstSilo or SecondSilo && Find(VaultProcess)?.Administration is { } vault)
-            settings["Pim__Vault__Url"] = $"{vault}";
+
+        // The silos keep this address while the vault process restarts.
+        _vaultAddress ??= $"http://127.0.0.1:{FreePort.Take()}";
+        if (member is VaultProcess)
+            settings["Pim__Admin__Url"] = _vaultAddress;
+        if (member is FirstSilo or SecondSilo)
+            settings["Pim__Vault__Url"] = _vaultAddress;
         return settings;
     }
 }

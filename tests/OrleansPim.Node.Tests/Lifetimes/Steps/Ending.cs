@@ -27,7 +27,7 @@ internal static class Ending
         await life.AuditAsync();
         await ShareSteps.ReadAllAsync(life);
         foreach (var device in FindEntitled(life))
-            Checker.CheckAgreement(device, life.Operator.HasGivenUp);
+            Checker.CheckAgreement(device, life.Operator.LackingPhotos.Contains(device.Account.Id));
     }
 
     private static List<Device> FindEntitled(Lifetime life) =>

@@ -1,9 +1,12 @@
+using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Listing;
+using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Replication.Verification;
@@ -34,6 +37,28 @@ public sealed class LossSearchTests
         await blobs.WriteAsync(_keys.Content(photo), "photo"u8.ToArray(), CancellationToken.None);
         Assert.True(await search.RunAsync(CancellationToken.None));
         Assert.Empty(search.Found);
+    });
+
+    [Fact]
+    public Task Content_that_was_given_up_is_urgent_again_only_after_a_further_loss() => GrainScheduler.RunAsync(async () =>
+    {
+        var search = await BeginAsync();
+        var context = NewContext();
+        var shared = new SharedLossSearch(search, context.Clock, new SharedProgress(_world.Settings.Regions, context, cluster: null), new SupervisorOptions());
+        var first = await AddPhotoAsync("first");
+        var second = await AddPhotoAsync("second");
+        _world.DeleteEverywhere(first.Value);
+        Assert.False(await shared.RunAsync(CancellationToken.None));
+
+        shared.GivenUp.Request([LedgerWorld.Id]);
+        await shared.GivenUp.AdvanceAsync(CancellationToken.None);
+        Assert.Equal(0, search.Incomplete);
+
+        // The count falls with the repair, so the loss of another photo is not taken for the given-up one.
+        await AddPhotoAsync("first");
+        Assert.True(await shared.RunAsync(CancellationToken.None));
+        _world.DeleteEverywhere(second.Value);
+        Assert.False(await shared.RunAsync(CancellationToken.None));
     });
 
     [Fact]
@@ -135,10 +160,21 @@ public sealed class LossSearchTests
         return New(new LedgerSearch<TallyState>(_world.Settings).FindAsync);
     }
 
-    private LossSearch New(Func<LedgerId, CancellationToken, Task<LedgerLoss>> find)
+    private LossSearch New(Func<LedgerId, CancellationToken, Task<LedgerLoss>> find) => new(_world.Cluster.Regions, NewContext(), find);
+
+    private RepairContext NewContext()
     {
         var cluster = _world.Cluster;
-        var context = new RepairContext(cluster.Ids, cluster.Time, cluster.Options, new ReplicaClock(cluster.Time, cluster.Options.ReplicaTimeout), NullLogger.Instance);
-        return new LossSearch(cluster.Regions, context, find);
+        return new RepairContext(cluster.Ids, cluster.Time, cluster.Options, new ReplicaClock(cluster.Time, cluster.Options.ReplicaTimeout), NullLogger.Instance);
+    }
+
+    private async Task<BlobKey> AddPhotoAsync(string text)
+    {
+        var bytes = Encoding.UTF8.GetBytes(text);
+        var hash = BlobHash.Of(bytes);
+        await _world.Settings.NewBlobs(LedgerWorld.Id).Blobs.WriteAsync(_keys.Content(hash), bytes, CancellationToken.None);
+        await using var ledger = await _world.OpenAsync();
+        await _world.AppendAsync(ledger, hash.ToString());
+        return _keys.Content(hash);
     }
 }
