@@ -9,7 +9,7 @@ using Spectre.Console;
 
 namespace OrleansPim.Benchmarks.Disaster;
 
-/// <summary>The loss of all regions: ages a vault for a year, restores it into new regions, syncs phones, and prunes a month.</summary>
+/// <summary>The loss of all regions: ages a vault for a year, restores it into new regions, syncs phones, forces a recovery, and prunes a month.</summary>
 /// <param name="subscribers">The number of subscribers.</param>
 /// <param name="kept">The folder of the aged vault and its sample history.</param>
 /// <param name="work">The folder for everything else.</param>
@@ -87,6 +87,14 @@ internal sealed class DisasterBenchmark(int subscribers, string kept, string wor
 
         var older = await MeasureAsync(StepKind.History, server.Endpoint, subscribers);
         await CheckPhonesAsync(history);
+        if (Until is null)
+        {
+            var comparison = await MeasureAsync(StepKind.Comparison, server.Endpoint, subscribers);
+            var catchUp = await MeasureAsync(StepKind.CatchUp, server.Endpoint, subscribers);
+            report.PrintRecovery("the regions lack nothing", comparison);
+            report.PrintRecovery("only the vault has the subscribers", catchUp);
+        }
+
         report.PrintSecondPhase(older, await MeasurePhotosAsync());
         if (Until is null)
             report.PrintUpkeep(await MeasureAsync(StepKind.Prune, VaultPath, subscribers));

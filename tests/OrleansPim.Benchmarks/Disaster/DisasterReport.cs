@@ -13,6 +13,9 @@ internal sealed class DisasterReport(int subscribers, TestFigures tests)
     private const int Cores = DisasterStep.Shards;
     private const double PhotoBytes = 200e6;
 
+    /// <summary>A forced recovery runs in one process, which works on this many subscribers at once.</summary>
+    private const int RecoveryCores = 16;
+
     /// <summary>The assumed network of one machine: 10 Gbit/s in each direction.</summary>
     private const double BytesPerSecond = 10e9 / 8;
 
@@ -56,6 +59,14 @@ internal sealed class DisasterReport(int subscribers, TestFigures tests)
             ($"the same by {Machines} networks of 10 Gbit/s",
                 Text(TimeSpan.FromSeconds(Million * PhotoBytes * BucketRegions.Count / Machines / BytesPerSecond))));
     }
+
+    public void PrintRecovery(string situation, StepFigures step) => Print(
+        $"forced recovery: {situation}",
+        ("vault requests per subscriber", $"{(double)step.Requests.Vault.Count() / subscribers:0.0}"),
+        ("region requests per subscriber", $"{(double)step.Requests.Regions / subscribers:0.0}"),
+        ("CPU per subscriber", Milliseconds(step.Cpu / subscribers)),
+        Heap(step),
+        ($"a million, by CPU of {RecoveryCores} cores", Text(step.Cpu * Scale / RecoveryCores)));
 
     public void PrintUpkeep(StepFigures pruning)
     {

@@ -79,6 +79,8 @@ internal sealed class DisasterStep(string place, string work, int subscribers, S
         {
             StepKind.Current => step.ServeTwiceAsync(),
             StepKind.History => step.RepairAsync(),
+            StepKind.Comparison => step.CatchUpAsync("region", CatchUpEffect.None),
+            StepKind.CatchUp => step.CatchUpAsync("survivor", CatchUpEffect.Restored),
             _ => step.PruneAsync(),
         });
         await done.CancelAsync();
@@ -123,6 +125,23 @@ internal sealed class DisasterStep(string place, string work, int subscribers, S
         await restore.RunAsync(static _ => Task.CompletedTask, stop);
         var audit = await VaultAudit.RunAsync(regions.Vault, reader, IdRange.All, attempt.StartedAt, stop);
         return audit.Gaps is [var gap, ..] ? throw new InvalidOperationException(gap) : Finish((await CountAsync()).Add(before, factor: -1));
+    }
+
+    private async Task<StepFigures> CatchUpAsync(string buckets, CatchUpEffect expected)
+    {
+        using var regions = new BucketRegions(place, buckets);
+        var before = await StartAsync();
+        await using var reader = await VaultReader.OpenAsync(regions.Vault, scratch, IdRange.All, stop);
+        await regions.FormAsync(reader.View.Identity.Deployment, stop);
+        await new DeploymentCatchUp(regions.Settings, reader, Check).RunAsync(stop);
+        var after = await CountAsync();
+        return Finish(after.Add(before, factor: -1));
+
+        void Check(LedgerId subscriber, CatchUpResult result)
+        {
+            if (result.Effect != expected || result.Missing is not null)
+                throw new InvalidOperationException($"The recovery of {subscriber.Value} has the result {result}.");
+        }
     }
 
     // Both lists are full throughout, and begin with the subscribers whose turn comes last.
@@ -213,6 +232,12 @@ internal enum StepKind
 
     /// <summary>The second phase, and the audit.</summary>
     History,
+
+    /// <summary>A forced recovery whose regions have all that the vault has.</summary>
+    Comparison,
+
+    /// <summary>A forced recovery whose regions have no subscriber.</summary>
+    CatchUp,
 
     /// <summary>The pruning of the oldest month.</summary>
     Prune,

@@ -19,10 +19,6 @@ public sealed class AmnesiaGuardTests(GuardedHousehold household) : IClassFixtur
         HeldAsync("a lost head", () => household.EditAll("DELETE FROM blobs WHERE key LIKE 'heads/%'"));
 
     [Fact]
-    public Task Devices_keep_every_item_when_all_regions_are_rolled_back() =>
-        HeldAsync("a copy of yesterday in all regions", () => household.RestoreRegions(household.Old));
-
-    [Fact]
     public Task Devices_keep_every_item_when_the_ledger_is_unreadable() =>
         HeldAsync("heads that cannot be read", () => household.EditAll("UPDATE blobs SET content = zeroblob(length(content)) WHERE key LIKE 'heads/%'"));
 

@@ -109,6 +109,19 @@ public sealed class LifetimeRegressionTests
         recover Offline
         """);
 
+    [Theory, InlineData("Old Old Old"), InlineData("Intact Lost Old")]
+    public Task A_node_that_starts_on_outdated_regions_costs_no_device_a_copy(string fates) => RunAsync($"""
+        node
+        join ann Listing Token
+        snapshot
+        add ann Listing 2
+        regions {fates}
+        restart
+        sync ann Listing
+        sync ann Token
+        recover Syncing
+        """);
+
     [Fact]
     public Task An_operator_who_has_put_back_two_regions_is_told_to_mount_the_third() => RunAsync("""
         node

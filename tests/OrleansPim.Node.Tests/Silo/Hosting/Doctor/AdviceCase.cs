@@ -23,7 +23,6 @@ internal sealed record AdviceCase(Disaster Disaster, params VerdictKind[] Expect
     [
         new(AllRegions with { Vault = Old }, VerdictKind.FullRestore) { Refusal = "All region stores (" },
         new(AllRegions with { Vault = Lost }, VerdictKind.StartAgain, VerdictKind.AddSubscribers) { Refusal = "All region stores (" },
-        new(new Disaster(Change.None, Intact, Lost, Old), VerdictKind.ForceRecovery),
     ];
 
     /// <summary>One row for each kind of advice after each event: the one with the most damage. Then the cases that the table cannot express.</summary>
