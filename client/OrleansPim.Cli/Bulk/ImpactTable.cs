@@ -34,11 +34,7 @@ internal static class ImpactTable
         foreach (var one in report.Subscribers.Where(one => one.State is AffectedSubscriber.Incomplete or AffectedSubscriber.PastIncomplete or AffectedSubscriber.DeviceAhead))
             printer.Line($"{one.Id}: {one.Detail}");
         if (report.Incomplete > 0)
-        {
-            printer.Line("First run pim vault repair with these ids, and then pim scrub. Only if no vault has the photos, accept their loss:");
-            printer.Line("  pim vault give-up");
-        }
-
+            PrintRepair(printer, report);
         if (report.Held > 0)
         {
             var missing = report.Subscribers.Any(one => one is { State: AffectedSubscriber.Held, MayBeMissing: not null })
@@ -50,6 +46,16 @@ internal static class ImpactTable
 
         if (report.Subscribers.Any(one => one.State == AffectedSubscriber.Paused))
             printer.Line(PauseText.AfterLoss);
+    }
+
+    private static void PrintRepair(Printer printer, ImpactReport report)
+    {
+        var ids = report.Subscribers.Where(one => one.State == AffectedSubscriber.Incomplete).Select(one => one.Id);
+        printer.Line("Copy the missing data from the vault, and check again:");
+        printer.Line($"  pim vault repair {(report.Incomplete > MaximumCommands ? "--all" : string.Join(' ', ids))}");
+        printer.Line("  pim scrub");
+        printer.Line("Only if no vault has the photos, accept their loss, and ask their owners to upload them again:");
+        printer.Line("  pim vault give-up");
     }
 
     // A recovery and a total loss have procedures of their own.

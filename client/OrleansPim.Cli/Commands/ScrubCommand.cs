@@ -40,6 +40,7 @@ internal static class ScrubCommand
                 $"Subscribers with data missing from all regions: {report.Incomplete:N0}. Run pim impact for the list and the next steps."));
         printer.Line(report.IsSound
             ? "All regions are complete and intact."
+            : report is { Failed: 0, Incomplete: > 0 } ? "UNHEALTHY: data is missing from all regions."
             : string.Create(CultureInfo.InvariantCulture, $"UNHEALTHY: {report.Failed:N0} replicas are damaged or archived, or a region was not checked."));
         if (report is { IsSound: false, Failed: 0, Incomplete: 0, Sick.Count: 0 })
             printer.Line("A scrub also stays unfinished during a full restore. Run pim status to see whether one is in progress.");

@@ -82,9 +82,14 @@ internal static class VaultMissingCommands
         if (run.NotRestored > 0)
             printer.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers that are not restored at all, and not listed: about {run.NotRestored:N0}."));
         if (run.IsGivenUp)
+        {
             printer.Line("This data is given up, and no full restore is in progress. The items listed stay unreadable until they are replaced or repaired.");
+            printer.Line("Ask their owners to upload them again. The finding lost-everywhere ends within a few minutes.");
+        }
         else if (run.Subscribers.Count > 0 || run.IsRestoreUnfinished)
+        {
             printer.Line("Next step: pim vault repair --all copies the data from a vault. Only if no vault has it, run pim vault give-up.");
+        }
     }
 }
 

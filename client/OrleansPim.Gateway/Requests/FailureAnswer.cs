@@ -148,11 +148,12 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
         return TimeSpan.FromSeconds(Math.Max(RandomNumberGenerator.GetInt32(longest / 2, longest + 1), shortest.TotalSeconds));
     }
 
-    /// <summary>The text of a 503. For a subscriber on hold it does not call the data safe, because the device may have the last copy.</summary>
+    /// <summary>The text of a 503. For a hold or damaged data it does not call the data safe, because the device may have the last copy.</summary>
     public static string DescribeUnavailable(Exception exception) => exception switch
     {
         UnavailableException { IsListingPaused: true } => exception.Message,
-        UnavailableException { IsOnHold: true } => "The service is temporarily unavailable. Keep the data on this device. Please try again later.",
+        UnavailableException { IsOnHold: true } or CorruptException =>
+            "The service is temporarily unavailable. Keep the data on this device. Please try again later.",
         _ => "The service is temporarily unavailable. Your data is safe. Please try again later.",
     };
 

@@ -55,9 +55,9 @@ internal static class ListingPauses
             throw UnavailableException.OfPausedListing();
     }
 
-    /// <summary>Checks a sync whose token shares no entry with the ledger. It gets all items, which would replace the device's lost versions.</summary>
-    /// <exception cref="UnavailableException">Any listing is paused for the caller. The token proves the gap, so a partial pause counts too.</exception>
-    public static void CheckUnrelatedToken(SubscriberState state)
+    /// <summary>Checks a sync that has a token, and gets all items again. They would replace the device's lost versions.</summary>
+    /// <exception cref="UnavailableException">Any listing is paused for the caller. Such a token is a sign of a gap, so a partial pause counts too.</exception>
+    public static void CheckResend(SubscriberState state)
     {
         if (Find(state) is not null && IsDeviceCalling())
             throw UnavailableException.OfPausedListing();

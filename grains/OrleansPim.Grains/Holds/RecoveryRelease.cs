@@ -23,7 +23,7 @@ internal static class RecoveryRelease
     {
         if (state.Sequence == 0 || state.Stored.Recovery == FormerEpochs.ToBytes(recovery.Id))
             return true;
-        return recovery.Cause != RecoveryCause.Declared && nodeMark == new LedgerSighting(state.Epoch, state.Sequence);
+        return recovery.Cause != RecoveryCause.Declared && (nodeMark?.Epoch, nodeMark?.Sequence) == (state.Epoch, state.Sequence);
     }
 
     /// <summary>Writes the recovery's id into an account record, which releases the subscriber once it is committed (case 2).</summary>

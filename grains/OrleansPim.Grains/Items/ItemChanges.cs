@@ -1,7 +1,6 @@
 using Orleans.Concurrency;
 using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Ledger;
-using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Errors;
@@ -76,7 +75,10 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
     {
         ChangeRules.Check(request);
         var ledger = await changes.OpenAsync(arrivedAt, cancellationToken);
-        return LostEdits.Rebase(ledger.Committed, request);
+        if (!LostEdits.AppliesTo(ledger.Committed, request))
+            return request;
+        var current = await subscriber.ReadIndexAsync(ReadConsistency.Linearizable, cancellationToken);
+        return LostEdits.Rebase(current, request);
     }
 
     private async Task<ChangeResult> CommitAsync(

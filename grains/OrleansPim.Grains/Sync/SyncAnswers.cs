@@ -53,7 +53,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
             if (ListingPauses.IsPartial(state))
                 changes.RunInBackground(DeviceId.Administration, (current, _) => ListingPauses.DecideKnownGap(current));
             if (common == 0)
-                ListingPauses.CheckUnrelatedToken(state);
+                ListingPauses.CheckResend(state);
         }
 
         if (request is { Epoch: null, Since: 0 })
@@ -78,8 +78,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
     /// <summary>Answers with the first page of all items, and of the removals after a sequence.</summary>
     public SyncPage? SendAll(SubscriberState state, SyncRequest request, long removalsAfter = long.MaxValue)
     {
-        // The device would replace its lost versions with these.
-        ListingPauses.CheckListing(state, request.Collection);
+        ListingPauses.CheckResend(state);
         var first = request with { Epoch = null, Since = 0, AtLeast = 0 };
         return Check(state, first, StateReads.Sync(state, first, removalsAfter));
     }

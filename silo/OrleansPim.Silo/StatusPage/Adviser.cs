@@ -195,7 +195,7 @@ internal static class Adviser
     {
         var damage = $"{Count(vault.Damaged, "pack of the backup vault is", "packs of the backup vault are")} damaged or missing.";
         return vault is { Error: null, IsGone: false, Postponed: 0, Differing: 0 }
-            ? VaultDamaged.Report($"{damage} The current data was backed up again.") with { Urgency = HealthFinding.Warning }
+            ? VaultDamaged.Report($"{damage} What the regions have was backed up again.") with { Urgency = HealthFinding.Warning }
             : VaultDamaged.Report(damage);
     }
 

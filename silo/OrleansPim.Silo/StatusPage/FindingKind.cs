@@ -100,7 +100,7 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
     public static readonly FindingKind VaultForked = Backup(
         "vault-forked", Now, "PimVaultUnrestorable", "Compare the two histories.", "pim vault forks");
     public static readonly FindingKind VaultDiffers = Backup(
-        "vault-differs", Now, "PimVaultUnrestorable", "Test again. If they still differ, find out whether the vault or the regions are right.", "pim vault run");
+        "vault-differs", Now, "PimVaultUnrestorable", "Test again, and then find out whether the vault or the regions are right.", "pim vault run");
     public static readonly FindingKind VaultDamaged = Backup(
         "vault-damaged", Now, "PimVaultUnrestorable",
         "Check the vault's storage. Put the packs back from a copy, and restart the node or the vault process, which then reads them again.", VaultStatus);

@@ -80,7 +80,8 @@ internal sealed class ImpactSurvey(
         var furthest = devices.MaxBy(device => device.Seen)!;
         return New(
             id, AffectedSubscriber.DeviceAhead, missingIn,
-            "A phone has seen a newer state than was restored. Its copy still has the missing data: export it on the phone and import the file.") with
+            "A phone has seen a newer state than was restored. Its copy still has the missing data: export it on the phone and import the file. "
+            + "Other devices may have further lost changes and photos.") with
         {
             Since = furthest.At,
             Witnessed = furthest.Seen,

@@ -41,6 +41,7 @@ internal sealed partial class VaultKeeper(
     private readonly AsyncLock _turn = new();
     private readonly AuditLogCopy _orders = new(store);
     private readonly OperatorCopy _operators = new(store);
+    private readonly VaultFindingLog _findings = new(logger);
     private readonly KeyObserver _keys = new(node);
     private readonly SeenVault _seen = new(node.Node);
     private readonly CancellationTokenSource _stopping = new();
@@ -306,16 +307,7 @@ internal sealed partial class VaultKeeper(
             meter.AddCut();
         }
 
-        if (state.Postponed.Count > 0)
-            LogPostponed(state.Postponed.Count, state.Postponed.Values.First());
-        if (state.Forked.Count > _state.Forked.Count)
-            LogForked(state.Forked.Count);
-        if (state.Damaged.Count > _state.Damaged.Count)
-            LogDamaged(state.Damaged.Count, state.Damaged[0]);
-        if (state.Unsealed.Count > _state.Unsealed.Count)
-            LogUnsealed(state.Unsealed.Count, state.Unsealed[0]);
-        if (state.Pruning is { HasFailedCheck: true } && _state.Pruning is not { HasFailedCheck: true })
-            LogPruningStopped();
+        _findings.Report(_state, state);
         return state;
     }
 
@@ -369,24 +361,6 @@ internal sealed partial class VaultKeeper(
 
     [LoggerMessage(5302, LogLevel.Error, "The vault {Place} is gone, or a different vault is in its location. It will be checked again.")]
     private partial void LogGone(string place);
-
-    [LoggerMessage(5303, LogLevel.Warning, "{Count} ledgers could not be read for the backup and will be retried. First error: {Reason}")]
-    private partial void LogPostponed(int count, string reason);
-
-    [LoggerMessage(5304, LogLevel.Error, "{Count} ledgers have diverged from the backup: the regions were rolled back or tampered with. "
-        + "'pim vault status' lists them. The vault keeps its earlier history.")]
-    private partial void LogForked(int count);
-
-    [LoggerMessage(5305, LogLevel.Error, "{Count} packs of the vault are damaged or missing. Their data is backed up again if the regions still have it. "
-        + "First error: {Reason}")]
-    private partial void LogDamaged(int count, string reason);
-
-    [LoggerMessage(5320, LogLevel.Error, "{Count} files in the vault were not written by the vault process and are ignored. "
-        + "Find out who can write to the vault. 'pim vault status' lists them all. First file: {File}")]
-    private partial void LogUnsealed(int count, string file);
-
-    [LoggerMessage(5329, LogLevel.Error, "A check has stopped a pruning, whose output has the reason. See the runbook PimIntegrityViolation.")]
-    private partial void LogPruningStopped();
 
     [LoggerMessage(5306, LogLevel.Error, "For {Count} subscribers, a restore would not match the regions. 'pim vault status' lists them and the differences.")]
     private partial void LogDiffers(int count);

@@ -15,7 +15,8 @@ internal static class PauseText
 
     private const string Remedy =
         "Programs that list before they upload, such as vdirsyncer and rclone, wait too. "
-        + "The owner saves the devices' data and confirms that in the portal, or you run: pim subscriber resume-listings ID";
+        + "The owner saves the devices' data and confirms that in the portal. Devices then delete what the account lacks. "
+        + "Only if you know that the data is saved, run: pim subscriber resume-listings ID";
 
     /// <summary>Follows a recovery or a full restore.</summary>
     /// <param name="subscribers">The number of subscribers who continue in a new epoch.</param>

@@ -1,16 +1,27 @@
 using System.Collections.Concurrent;
+using System.IO.Hashing;
+using System.Text;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair.Progress;
+using OrleansPim.Replication.Repair.Wire;
+using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
 /// <summary>Records the lost parts of photos that an operator has given up, so that no silo reports them as urgent.</summary>
-/// <remarks>
-/// It stores only a count for each ledger, in the shared progress. If that is lost, the finding returns. One call of <see cref="AdvanceAsync"/> at a time.
-/// </remarks>
+/// <remarks>They are stored in the shared progress. If that is lost or full, the finding returns. One asynchronous call at a time.</remarks>
 internal sealed class GivenUpLosses
 {
-    private readonly ConcurrentDictionary<LedgerId, bool> _requested = [];
+    /// <summary>Leaves half of the search's findings for new losses.</summary>
+    private const int MaximumLedgers = LossSearch.MaximumFound / 2;
+
+    private const int MaximumParts = 50_000;
+
+    /// <summary>A request that waited longer would give up what was lost after the operator has looked.</summary>
+    private const int MaximumAttempts = 10;
+
+    // The number of failed checks of each ledger.
+    private readonly ConcurrentDictionary<LedgerId, int> _requested = [];
     private readonly LossSearch _search;
     private readonly SharedProgress _progress;
 
@@ -18,48 +29,66 @@ internal sealed class GivenUpLosses
     {
         _search = search;
         _progress = progress;
-        search.CountGivenUp = id => progress.State.GivenUp.GetValueOrDefault(id.Value);
+        search.IsGivenUp = (id, loss) => FindKeys(id).IsSupersetOf(loss.Needed.Select(HashOf));
     }
 
     /// <summary>Gives up what the next check finds missing in these ledgers. Thread-safe.</summary>
     public void Request(IEnumerable<LedgerId> ids)
     {
-        foreach (var id in ids.TakeWhile(_ => _requested.Count < LossSearch.MaximumFound))
-            _requested[id] = true;
+        foreach (var id in ids.TakeWhile(_ => _requested.Count < MaximumLedgers))
+            _requested[id] = 0;
     }
 
-    /// <summary>Checks some of the requested ledgers, and stores their counts.</summary>
+    /// <summary>Checks some of the requested ledgers, and stores what they lack.</summary>
     public async Task AdvanceAsync(CancellationToken cancellationToken)
     {
         if (_requested.IsEmpty)
             return;
-        var next = _requested.Keys.OrderBy(id => id.Value, StringComparer.Ordinal).Take(LossSearch.Rate);
-        var known = await _search.RecheckAsync(next, cancellationToken);
-        await StoreAsync(known, cancellationToken);
-        foreach (var id in known)
-            _requested.TryRemove(id, out _);
+        var waiting = _requested.ToArray().OrderBy(request => request.Value).ThenBy(request => request.Key.Value, StringComparer.Ordinal);
+        var next = waiting.Take(LossSearch.Rate).ToList();
+        var known = await _search.RecheckAsync(next.Select(request => request.Key), cancellationToken);
+        await StoreAsync(known.ToDictionary(id => id, FindLost), cancellationToken);
+        foreach (var (id, failures) in next)
+        {
+            if (known.Contains(id) || failures + 1 == MaximumAttempts)
+                _requested.TryRemove(id, out _);
+            else
+                _requested[id] = failures + 1;
+        }
     }
 
-    /// <summary>Lowers the counts of ledgers that were just found to lack less, so that a new loss cannot hide behind a repaired one.</summary>
-    public Task LowerAsync(IEnumerable<LedgerId> examined, CancellationToken cancellationToken) =>
-        StoreAsync([.. examined.Where(id => CountLost(id) < _search.CountGivenUp(id))], cancellationToken);
-
-    private int CountLost(LedgerId id) => _search.Found.GetValueOrDefault(id) is { NeedsOnlyContent: true } loss ? loss.Needed.Count : 0;
-
-    private async Task StoreAsync(List<LedgerId> ids, CancellationToken cancellationToken)
+    /// <summary>Forgets the parts that these ledgers were just found to have again, or not to need.</summary>
+    public Task ForgetFoundAsync(IEnumerable<LedgerId> examined, CancellationToken cancellationToken)
     {
-        if (ids.Count == 0)
+        var changed = examined.Where(id => !FindKeys(id).IsSubsetOf(FindLost(id)));
+        return StoreAsync(changed.ToDictionary(id => id, id => FindLost(id).FindAll(FindKeys(id).Contains)), cancellationToken);
+    }
+
+    private static uint HashOf(BlobKey key) => XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(key.Value));
+
+    private static void Replace(ScrubState state, LedgerId id, List<uint> keys)
+    {
+        state.GivenUp.Remove(id.Value);
+        var parts = keys.Count + state.GivenUp.Values.Sum(ledger => ledger.Keys.Count);
+        if (keys.Count > 0 && parts <= MaximumParts && state.GivenUp.Count < MaximumLedgers)
+            state.GivenUp[id.Value] = new GivenUpParts { Keys = { keys } };
+    }
+
+    private HashSet<uint> FindKeys(LedgerId id) => _progress.State.GivenUp.TryGetValue(id.Value, out var parts) ? [.. parts.Keys] : [];
+
+    // A ledger that cannot be loaded is put on hold, which has its own command.
+    private List<uint> FindLost(LedgerId id) =>
+        _search.Found.GetValueOrDefault(id) is { NeedsOnlyContent: true } loss ? [.. loss.Needed.Select(HashOf)] : [];
+
+    private async Task StoreAsync(Dictionary<LedgerId, List<uint>> ledgers, CancellationToken cancellationToken)
+    {
+        if (ledgers.Count == 0)
             return;
         await _progress.ChangeAsync(
             state =>
             {
-                foreach (var id in ids)
-                {
-                    var count = CountLost(id);
-                    state.GivenUp.Remove(id.Value);
-                    if (count > 0 && state.GivenUp.Count < LossSearch.MaximumFound)
-                        state.GivenUp[id.Value] = count;
-                }
+                foreach (var (id, keys) in ledgers)
+                    Replace(state, id, keys);
             },
             cancellationToken);
     }

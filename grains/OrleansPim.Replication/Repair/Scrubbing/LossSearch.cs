@@ -53,8 +53,8 @@ internal sealed class LossSearch(
     /// <summary>The number of found ledgers that are <see cref="IsIncomplete">incomplete</see>.</summary>
     public int Incomplete => _found.Count(ledger => IsIncomplete(ledger.Key, ledger.Value));
 
-    /// <summary>Returns how many of a ledger's lost parts of photos an operator has given up.</summary>
-    public Func<LedgerId, int> CountGivenUp { get; set; } = static _ => 0;
+    /// <summary>Returns whether an operator has given up all that a ledger's current state lacks.</summary>
+    public Func<LedgerId, LedgerLoss, bool> IsGivenUp { get; set; } = static (_, _) => false;
 
     /// <summary>The number of ledgers checked in this cycle.</summary>
     public long Done => Interlocked.Read(ref _done);
@@ -75,7 +75,7 @@ internal sealed class LossSearch(
         (_range, _hasTurn, _next, _after, Cursor, _isOver, _unknown, _done) = (range, hasTurn, [], range.After, range.After, false, 0, 0);
 
     /// <summary>Whether a ledger lacks a blob that its current state needs, and that no operator has given up.</summary>
-    public bool IsIncomplete(LedgerId id, LedgerLoss loss) => loss.Needed.Count > (loss.NeedsOnlyContent ? CountGivenUp(id) : 0);
+    public bool IsIncomplete(LedgerId id, LedgerLoss loss) => loss.Needed.Count > 0 && !IsGivenUp(id, loss);
 
     /// <summary>Checks ledgers again that were found before, by this or another silo.</summary>
     /// <returns>Those that could be checked.</returns>

@@ -129,7 +129,7 @@ internal sealed class SharedLossSearch(LossSearch search, ReplicaClock clock, Sh
         var verdicts = search.ListVerdicts();
         if (verdicts.Any(verdict => IsNews(progress.State, verdict.Key, verdict.Value)))
             await progress.ChangeAsync(Apply, cancellationToken);
-        await GivenUp.LowerAsync(verdicts.Select(verdict => verdict.Key), cancellationToken);
+        await GivenUp.ForgetFoundAsync(verdicts.Select(verdict => verdict.Key), cancellationToken);
         search.ClearVerdicts();
 
         void Apply(ScrubState state)

@@ -2,12 +2,15 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
 using OrleansPim.Contracts.Scheduling;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Grains.State;
 
 namespace OrleansPim.Tests.Grains.Loss;
 
-/// <summary>Goal: a phone keeps its edit of a lost version, and other conflicts are still found (rule L12). Method: edits with a tag that no item has.</summary>
+/// <summary>Goal: a phone keeps its edit of a lost version, and other conflicts are still found (rule L12). Method: edits with an unknown tag.</summary>
 public sealed class LostEditTests
 {
     private static readonly ETag LostTag = new(new string('7', ETag.Length));
@@ -29,6 +32,36 @@ public sealed class LostEditTests
         Assert.Equal(RefusalReason.PreconditionFailed, second.Refusal?.Reason);
     });
 
+    [Theory, InlineData("bob"), InlineData("new")]
+    public Task Current_tag_is_accepted_by_an_activation_whose_memory_is_outdated(string name) => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        await LoseAsync();
+        var outdated = _ann.CallAsPhone();
+        await outdated.ChangeAsync(_ann.NewChange(StateWorld.NewContact("other")), Stop);
+        var stored = await SendAsPhoneAsync(_ann.NewChange(StateWorld.NewContact(name, body: "second")));
+        var edit = StateWorld.NewContact(name, body: "third") with { IfMatch = stored.Outcomes[0].ETag };
+
+        var result = await outdated.ChangeAsync(_ann.NewChange(edit), Stop);
+
+        Assert.True(result.IsCommitted);
+    });
+
+    [Fact]
+    public Task Edit_of_a_stored_event_gets_the_schedule_tag_that_keeps_the_replies() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        var stored = await _ann.NewGrain().ChangeAsync(_ann.NewChange(NewEvent()), Stop);
+        await LoseAsync();
+        await using var ledger = await Ledger<SubscriberState>.OpenAsync(_ann.Settings, new LedgerId("ann"), Stop);
+        var edit = NewEvent() with { IfMatch = LostTag, Scheduling = new SchedulingIntent() };
+
+        var rebased = (PutItem)LostEdits.Rebase(ledger!.Committed, _ann.NewChange(edit)).Changes[0];
+
+        Assert.Null(rebased.IfMatch);
+        Assert.Equal(stored.Outcomes[0].ETag, rebased.Scheduling!.IfScheduleTagMatch);
+    });
+
     [Fact]
     public Task Repeated_edit_gets_its_first_result() => GrainScheduler.RunAsync(async () =>
     {
@@ -48,16 +81,7 @@ public sealed class LostEditTests
     {
         await _ann.ProvisionAsync();
         await LoseAsync();
-        var edit = new PutItem
-        {
-            Collection = CollectionId.Calendar,
-            Name = new ItemName("lost.ics"),
-            ContentType = "text/calendar",
-            Component = "VEVENT",
-            Uid = "lost",
-            Body = "BEGIN:VCALENDAR"u8.ToArray(),
-            Scheduling = new SchedulingIntent { IfScheduleTagMatch = LostTag, LacksOrganizer = true },
-        };
+        var edit = NewEvent() with { Scheduling = new SchedulingIntent { IfScheduleTagMatch = LostTag, LacksOrganizer = true } };
 
         var result = await SendAsPhoneAsync(_ann.NewChange(edit));
 
@@ -96,6 +120,16 @@ public sealed class LostEditTests
 
         Assert.Equal(RefusalReason.PreconditionFailed, result.Refusal?.Reason);
     });
+
+    private static PutItem NewEvent() => new()
+    {
+        Collection = CollectionId.Calendar,
+        Name = new ItemName("lunch.ics"),
+        ContentType = "text/calendar",
+        Component = "VEVENT",
+        Uid = "lunch",
+        Body = "BEGIN:VCALENDAR"u8.ToArray(),
+    };
 
     private static PutItem NewEdit(string name, string body) => StateWorld.NewContact(name, body: body) with { IfMatch = LostTag };
 

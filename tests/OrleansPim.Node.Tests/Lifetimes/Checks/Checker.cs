@@ -98,6 +98,16 @@ internal sealed class Checker(Deployment service, LossReports reports, Action<st
         }
     }
 
+    /// <summary>Requires that the service can send every photo of which a survivor had the content. Call it for an account that is served.</summary>
+    public async Task CheckPhotosAsync(Account account)
+    {
+        foreach (var fact in account.Items.Where(fact => account.IsOf(ItemKind.Photo, fact.Key) && !fact.WasUnprotected))
+        {
+            if ((await account.Connect(service.Gateway!).GetAsync(fact.Key)).Code == 503)
+                throw new Violation(Rule.LeastLoss, $"The service cannot read {fact}, although a survivor had it after every disaster.");
+        }
+    }
+
     private static void CheckReceived(Device device, string path, byte[] body)
     {
         if (!device.Access.Possible.Contains(Account.On))

@@ -27,6 +27,9 @@ internal sealed class Fact(string account, string key)
     /// <summary>Whether the service was ever seen with a value from before an acknowledged change, which a disaster may have taken.</summary>
     public bool HasLostChange { get; private set; }
 
+    /// <summary>Whether a disaster has struck while no survivor was known to have the newest value.</summary>
+    public bool WasUnprotected { get; private set; }
+
     /// <summary>All values that a person has entered.</summary>
     public IReadOnlyList<Value> Entered => _entered;
 
@@ -65,7 +68,11 @@ internal sealed class Fact(string account, string key)
         Floor = Count - 1;
     }
 
-    public void FallBackTo(int floor) => Floor = Math.Min(Floor, floor);
+    public void FallBackTo(int floor)
+    {
+        WasUnprotected |= floor < Count - 1;
+        Floor = Math.Min(Floor, floor);
+    }
 
     /// <summary>Records what the service has.</summary>
     /// <returns>When the first change that it has lost was acknowledged; <see langword="null"/> if it has lost none.</returns>

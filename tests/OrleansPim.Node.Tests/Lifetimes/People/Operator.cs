@@ -19,6 +19,9 @@ internal sealed partial class Operator(Lifetime life)
     // A timer ends these findings, and timers do not follow the lifetime's clock.
     private static readonly string[] EndedByTimers = ["amnesia-guard-tripped", "integrity-violation", "vault-not-rehearsed"];
 
+    // The commands that a recovery has printed for the time after the start.
+    private readonly Queue<string> _postponed = [];
+
     private IAsyncEnumerator<string>? _work;
 
     /// <summary>Whether a disaster has struck since the last healthy status.</summary>
@@ -68,6 +71,9 @@ internal sealed partial class Operator(Lifetime life)
     [GeneratedRegex(@"accept-loss (\S+) --history none")]
     private static partial Regex NewStart();
 
+    [GeneratedRegex("later: (pim .+)")]
+    private static partial Regex CommandForLater();
+
     private static bool IsCommand(string line) => line.StartsWith("  ", StringComparison.Ordinal);
 
     // Each element is one action, after which a device may sync.
@@ -92,6 +98,12 @@ internal sealed partial class Operator(Lifetime life)
             {
                 await AwaitRepairsAsync();
                 continue;
+            }
+
+            while (_postponed.TryDequeue(out var postponed))
+            {
+                await RunAsync(postponed);
+                yield return postponed;
             }
 
             // The audit comes before the findings, so that a lost change is not hidden by a finding that stays.
@@ -153,7 +165,8 @@ internal sealed partial class Operator(Lifetime life)
                 life.Survivors.NoteDamageReported();
             foreach (var finding in findings.Where(finding => finding.Command is not null && tried.Add(finding.Kind)))
             {
-                var result = await RunAsync(finding.Command + (finding.IsAboutVault ? Service.VaultOption : string.Empty));
+                var lacksAddress = finding.IsAboutVault && !finding.Command!.Contains("--url", StringComparison.Ordinal);
+                var result = await RunAsync(finding.Command + (lacksAddress ? Service.VaultOption : string.Empty));
                 yield return finding.Command!;
                 foreach (var next in result.Output.Split(Environment.NewLine).Where(line => line.StartsWith("  pim ", StringComparison.Ordinal)))
                 {
@@ -198,6 +211,8 @@ internal sealed partial class Operator(Lifetime life)
         life.Log($"$ {line.Trim()} (exit code {result.ExitCode})\n{result.Output}{result.Error}");
         life.Reports.NotePrinted(result.Output + result.Error);
         LackingPhotos.UnionWith(LostPhotos().Matches(result.Output).Select(match => match.Groups[1].Value));
+        foreach (Match later in CommandForLater().Matches(result.Output))
+            _postponed.Enqueue(later.Groups[1].Value);
         if (result.ExitCode == 0 && NewStart().Match(line) is { Success: true } start)
             life.Checker.NoteNewStart(life.Accounts.Single(account => account.Id == start.Groups[1].Value));
         return result;

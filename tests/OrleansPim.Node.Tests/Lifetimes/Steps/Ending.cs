@@ -28,6 +28,8 @@ internal static class Ending
         await ShareSteps.ReadAllAsync(life);
         foreach (var device in FindEntitled(life))
             Checker.CheckAgreement(device, life.Operator.LackingPhotos.Contains(device.Account.Id));
+        foreach (var account in FindEntitled(life).Select(device => device.Account).Distinct())
+            await life.Checker.CheckPhotosAsync(account);
     }
 
     private static List<Device> FindEntitled(Lifetime life) =>

@@ -1,7 +1,7 @@
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Stores.Sqlite;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Gateway.EndToEnd;
@@ -28,7 +28,7 @@ public sealed class RecoveryEvidenceTests : IAsyncDisposable
         await BeginAsync();
         await ChangeWithoutBackupAsync(contacts: 400);
         LoseRegions("beta", "gamma");
-        await DeleteHeadAsync("alpha");
+        await DeleteAsync("alpha", "heads/ann");
 
         var begun = await _site.RunAsync(Begin);
         await _site.StartAsync();
@@ -88,6 +88,42 @@ public sealed class RecoveryEvidenceTests : IAsyncDisposable
         Assert.Equal(503, (await Connect().PropfindAsync(_phone.Contacts, 1, "<getetag/>")).Code);
         Assert.Equal(503, (await Connect().PropfindAsync("/dav/calendars/ann/", 1, "<displayname/>")).Code);
         Assert.Equal(207, (await bob.At(_site.Node!.GatewayAddress).PropfindAsync(bob.Contacts, 1, "<getetag/>")).Code);
+    }
+
+    [Fact]
+    public async Task Mark_of_a_deleted_account_proves_that_it_lacks_nothing()
+    {
+        await BeginAsync();
+        (await _site.RunAsync("pim subscriber delete ann")).Succeeded();
+        await _site.StopAsync();
+        LoseRegions("beta", "gamma");
+
+        (await _site.RunAsync(Begin)).Succeeded();
+        await _site.StartAsync();
+        await _site.AwaitAllVotesAsync();
+
+        Assert.Contains(" 0 on hold", (await _site.RunAsync("pim impact")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Photo_that_no_survivor_has_is_not_called_safe_and_its_finding_can_be_ended()
+    {
+        await BeginAsync();
+        var photo = $"{_phone.Photos}a.jpg";
+        (await Connect().SendAsync("PUT", photo, new ByteArrayContent(new byte[50_000]))).EnsureSuccess();
+        await _site.StopAsync();
+        foreach (var region in Disaster.Names)
+            await DeleteAsync(region, "content/");
+        await _site.StartAsync();
+        await _site.RunAsync("pim scrub");
+        Assert.True(await IsLossReportedAsync());
+
+        (await _site.RunAsync("pim vault give-up")).Succeeded();
+
+        await Eventually.HoldsAsync("the finding ends", async () => !await IsLossReportedAsync());
+        Assert.Contains("Keep the data on this device", (await Connect().GetAsync(photo)).Text, StringComparison.Ordinal);
+
+        async Task<bool> IsLossReportedAsync() => (await _site.RunAsync("pim status")).Output.Contains("lost-everywhere", StringComparison.Ordinal);
     }
 
     [Fact]
@@ -167,12 +203,13 @@ public sealed class RecoveryEvidenceTests : IAsyncDisposable
             Directory.Delete(_site.RegionPath(name), recursive: true);
     }
 
-    private async Task DeleteHeadAsync(string region)
+    private async Task DeleteAsync(string region, string prefix)
     {
         var stop = TestContext.Current.CancellationToken;
-        var key = new BlobKey("heads/ann");
         await using var store = new SqliteRegionStore(_site.RegionPath(region));
-        var head = await store.ReadAsync(key, stop);
-        Assert.True(await store.TryDeleteAsync(key, head!.Value.Version, stop));
+        var page = await store.ListAsync(prefix, after: null, 100, stop);
+        Assert.NotEmpty(page.Blobs);
+        foreach (var blob in page.Blobs)
+            Assert.True(await store.TryDeleteAsync(blob.Key, blob.Version, stop));
     }
 }

@@ -54,9 +54,8 @@ public sealed class LossSearchTests
         await shared.GivenUp.AdvanceAsync(CancellationToken.None);
         Assert.Equal(0, search.Incomplete);
 
-        // The count falls with the repair, so the loss of another photo is not taken for the given-up one.
+        // No check sees the repair before the next loss.
         await AddPhotoAsync("first");
-        Assert.True(await shared.RunAsync(CancellationToken.None));
         _world.DeleteEverywhere(second.Value);
         Assert.False(await shared.RunAsync(CancellationToken.None));
     });

@@ -1,6 +1,6 @@
 using OrleansPim.Grains.State;
 
-namespace OrleansPim.Grains.Loss;
+namespace OrleansPim.Grains.Items;
 
 /// <summary>Accepts a device's edit of a contact or an event whose previous version the service may have lost (rule L12).</summary>
 /// <remarks>
@@ -22,34 +22,43 @@ internal static class LostEdits
         return !targets.Contains(null) && targets.Distinct().Count() == targets.Count;
     }
 
+    /// <summary>Whether the request has an edit that this state would refuse, although its tag may name a lost version.</summary>
+    public static bool AppliesTo(SubscriberState state, ChangeRequest request) => request.Changes.Any(change => MayNameLostVersion(state, change));
+
     /// <summary>Makes each such edit depend on the item in this state instead. A concurrent change thus still fails it.</summary>
+    /// <param name="state">The result of a linearizable read. In an older state, a current tag would be replaced by an outdated one.</param>
+    /// <param name="request">The request.</param>
     public static ChangeRequest Rebase(SubscriberState state, ChangeRequest request)
     {
-        if (FormerEpochs.FindNewestLoss(state) is not { } loss)
-            return request;
-        var changes = request.Changes.Select(change => IsConditionalEdit(change) ? Rebase(state, (PutItem)change, loss) : change);
+        var changes = request.Changes.Select(change => MayNameLostVersion(state, change) ? Rebase(state, (PutItem)change) : change);
         return request with { Changes = [.. changes] };
     }
 
-    private static PutItem Rebase(SubscriberState state, PutItem put, long loss)
+    private static bool MayNameLostVersion(SubscriberState state, Change change)
     {
-        if (state.FindCollection(put.Collection) is not { } collection)
-            return put;
-        var item = collection.Items.Find(put.Name.Value);
-        var lastChange = item?.Sequence ?? collection.Items.Tombstones.GetValueOrDefault(put.Name.Value);
-        if (lastChange > loss)
-            return put;
+        if (!IsConditionalEdit(change) || FormerEpochs.FindNewestLoss(state) is not { } loss || state.FindCollection(change.Collection) is not { } collection)
+            return false;
+        var put = (PutItem)change;
+        if (collection.Items.Find(put.Name.Value) is not { } item)
+            return collection.Items.Tombstones.GetValueOrDefault(put.Name.Value) <= loss;
+        var tag = put.IfMatch ?? put.Scheduling?.IfScheduleTagMatch;
+        var isStored = tag == ItemTag.Of(item).ToETag() || tag == ItemTag.OfVersion(item).ToETag();
+        return !isStored && item.Sequence <= loss;
+    }
+
+    private static PutItem Rebase(SubscriberState state, PutItem put)
+    {
         var intent = put.Scheduling;
-        if (item is null)
+        if (state.FindCollection(put.Collection)!.Items.Find(put.Name.Value) is not { } item)
         {
             var creation = intent is null ? null : intent with { IfScheduleTagMatch = null };
             return put with { IfMatch = null, MustExist = false, MustNotExist = true, Scheduling = creation };
         }
 
-        if (intent?.IfScheduleTagMatch is not null)
-            intent = intent with { IfScheduleTagMatch = ItemTag.OfVersion(item).ToETag() };
-        var tag = put.IfMatch is null ? put.IfMatch : ItemTag.Of(item).ToETag();
-        return put with { IfMatch = tag, Scheduling = intent };
+        // The writer has not read the stored event. A schedule tag keeps the guests' replies, and an ETag would replace them.
+        return intent is null
+            ? put with { IfMatch = ItemTag.Of(item).ToETag() }
+            : put with { IfMatch = null, Scheduling = intent with { IfScheduleTagMatch = ItemTag.OfVersion(item).ToETag() } };
     }
 
     // An app lists photos before it replaces one, and that listing pauses.
