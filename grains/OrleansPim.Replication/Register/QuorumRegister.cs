@@ -91,7 +91,7 @@ public sealed class QuorumRegister : IAsyncDisposable
     /// <summary>If the last acquisition sent no request, the timestamp at which its <see cref="LastRead"/> began. Its value may miss later writes.</summary>
     internal long? AcquiredAsOf { get; private set; }
 
-    /// <summary>Whether the last read found a replica whose record is damaged or missing. A read does not repair that.</summary>
+    /// <summary>Whether the last read found a replica whose record is damaged or missing.</summary>
     internal bool HasHole { get; private set; }
 
     /// <summary>Performs a linearizable read of the register. Nothing is written if the replicas agree.</summary>
@@ -332,6 +332,7 @@ public sealed class QuorumRegister : IAsyncDisposable
 
     private RegisterValue Chosen(AgreedRead read, long began)
     {
+        read.QueueDamaged(_context);
         var chosen = read.RecordOf(_context.Regions.Quorum);
         LastRead = Uncontested?.Add(new RecentRead(_context.Clock, began, read.Requests, chosen.Value!) { Voters = _context.Regions });
         return chosen.Value!;

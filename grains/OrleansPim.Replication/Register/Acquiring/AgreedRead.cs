@@ -58,4 +58,15 @@ internal readonly record struct AgreedRead(AnswerCollector Requests, ReplicaAnsw
         var answers = Answers;
         return answers.First(answer => answer.Record is { } record && answers.Count(other => other.Record?.Accepted == record.Accepted) >= quorum.Size).Record!;
     }
+
+    /// <summary>Queues each damaged replica for the scrub.</summary>
+    /// <remarks>A register that is only read has no lane that would repair it. With one more failed region, it would then have no quorum.</remarks>
+    public void QueueDamaged(RegisterContext context)
+    {
+        for (var index = 0; index < Answers.Length; index++)
+        {
+            if (Answers[index] is { Kind: AnswerKind.Damaged } or { IsUnreadable: true })
+                context.Regions.Regions[index].Repairs.Add(context.Name.Key);
+        }
+    }
 }

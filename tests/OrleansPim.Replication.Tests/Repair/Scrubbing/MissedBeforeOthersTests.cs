@@ -112,6 +112,23 @@ public sealed class MissedBeforeOthersTests
         Assert.Equal(1, VersionAt(Full));
     });
 
+    [Fact]
+    public Task Damaged_record_that_a_read_has_seen_is_repaired_without_a_comparison() => GrainScheduler.RunAsync(async () =>
+    {
+        await FormAsync();
+        await using var head = await LeadAsync();
+        await _cluster.DriveAsync(head.FlushAsync(Patience).AsTask());
+        _cluster.Stores[Full].Damage(new BlobKey(Head), bytes => [.. bytes[..^1], (byte)(bytes[^1] ^ 1)]);
+        Assert.Null(await ScrubAsync());
+
+        await using var reader = _cluster.NewRegister(Head, _regions);
+        await _cluster.DriveAsync(reader.ReadAsync(Stop).AsTask());
+
+        Assert.Equal(1, await ScrubAsync());
+        _cluster.Lose(0);
+        Assert.Equal("v1"u8.ToArray(), (await _cluster.DriveAsync(reader.ReadAsync(Stop).AsTask()))!.Payload.ToArray());
+    });
+
     private async Task FormAsync()
     {
         await _cluster.DriveAsync(_supervisor.FormAsync(Stop));
