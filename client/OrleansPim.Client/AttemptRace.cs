@@ -34,7 +34,17 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
     /// </summary>
     public static readonly TimeSpan LongestRace = TimeSpan.FromSeconds(30);
 
+    /// <summary>The maximum number of outstanding hedged calls of a long call. Each may read a whole history.</summary>
+    public const int MaximumLongExtras = 3;
+
     private int _extras;
+
+    /// <summary>Whether a healthy silo may need long for a call. The first hedged call then waits for the loss of a silo.</summary>
+    public bool IsForLongCalls { get; init; }
+
+    private TimeSpan FirstWait => IsForLongCalls ? Timeout.InfiniteTimeSpan : patience;
+
+    private int ExtrasLimit => IsForLongCalls ? MaximumLongExtras : MaximumExtras;
 
     /// <summary>Makes the call.</summary>
     /// <param name="state">Handed to <paramref name="call"/>.</param>
@@ -51,7 +61,7 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
     {
         var (loss, start) = (losses.Next, time.GetTimestamp());
         var first = call(state, cancellationToken);
-        if (first.IsCompleted || !await IsSilentAsync(first, patience, loss).ConfigureAwait(false))
+        if (first.IsCompleted || !await IsSilentAsync(first, FirstWait, loss).ConfigureAwait(false))
             return await first.ConfigureAwait(false);
 
         var running = new List<Task<TResult>>(1 + MaximumExtras) { first };
@@ -70,7 +80,7 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
         while (true)
         {
             var loss = losses.Next;
-            if (running.Count <= MaximumExtras && TryEnter())
+            if (running.Count <= ExtrasLimit && TryEnter())
             {
                 running.Add(JoinAsync(state, call, cancellationToken));
                 isAlone = false;
@@ -80,7 +90,7 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
             while (true)
             {
                 var next = Task.WhenAny(running);
-                if (running.Count <= MaximumExtras && await IsSilentAsync(next, limit, loss).ConfigureAwait(false))
+                if (running.Count <= ExtrasLimit && await IsSilentAsync(next, limit, loss).ConfigureAwait(false))
                     break;
                 var done = await next.ConfigureAwait(false);
                 if (running.Count == 1 || IsAnswer(done) || time.GetElapsedTime(start) >= LongestRace)

@@ -29,6 +29,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
 
     private readonly PimClientOptions _options = options.Value;
     private readonly AttemptRace _race = new(options.Value.AnswerPatience, options.Value.RetryDelay, losses, time);
+    private readonly AttemptRace _longRace = new(options.Value.AnswerPatience, options.Value.RetryDelay, losses, time) { IsForLongCalls = true };
 
     /// <summary>Executes a call, retrying transient failures. Starts a parallel (hedged) attempt if the call gets no response or a silo is lost.</summary>
     /// <typeparam name="TState">The type of the state passed to the call, which allows a static delegate.</typeparam>
@@ -40,10 +41,10 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     /// <exception cref="PimException">The call failed; the exception is one of the five kinds.</exception>
     public Task<TResult> ExecuteAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken) =>
-        ExecuteAsync(state, call, isChange, isAlone: false, cancellationToken);
+        ExecuteAsync(state, call, isChange, _race, cancellationToken);
 
     /// <summary>
-    /// Executes a call with retries but without parallel attempts. Use it for calls that read a whole history or create a password. Each attempt replaces the
+    /// Executes a call with retries but without parallel attempts. Use it for calls that create a password. Each attempt replaces the
     /// previous password, so of two parallel attempts, the first to respond could return a password that the other has replaced.
     /// </summary>
     /// <remarks>A call to a hung silo waits for the Orleans response timeout, 30 seconds.</remarks>
@@ -56,7 +57,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     /// <exception cref="PimException">The call failed; the exception is one of the five kinds.</exception>
     public Task<TResult> ExecuteAloneAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken) =>
-        ExecuteAsync(state, call, isChange, isAlone: true, cancellationToken);
+        ExecuteAsync(state, call, isChange, race: null, cancellationToken);
 
     /// <summary>Returns the delay that an overloaded silo requested, or <see langword="null"/> if the failure is not an overload refusal.</summary>
     /// <param name="failure">The failure. It can also be an unknown outcome whose last attempt was refused.</param>
@@ -66,6 +67,11 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
         UnknownOutcomeException { InnerException: { } last } => RetryAfterOf(last),
         _ => null,
     };
+
+    /// <summary>Executes a call that may be slow on a healthy silo, such as a read of the history. Only the loss of a silo starts a parallel attempt.</summary>
+    internal Task<TResult> ExecuteLongAsync<TState, TResult>(
+        TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken) =>
+        ExecuteAsync(state, call, isChange, _longRace, cancellationToken);
 
     /// <summary>Executes a long poll once. Abandons it as soon as a silo is lost or the response is overdue.</summary>
     /// <exception cref="UnavailableException">The call was abandoned; the caller should poll again.</exception>
@@ -132,7 +138,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
         Connection is { IsConnected: false } connection ? connection.RequireAsync(cancellationToken) : Task.CompletedTask;
 
     private async Task<TResult> ExecuteAsync<TState, TResult>(
-        TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, bool isAlone, CancellationToken cancellationToken)
+        TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, AttemptRace? race, CancellationToken cancellationToken)
     {
         Binding?.Enter();
         await RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
@@ -148,7 +154,8 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
             var isLost = false;
             try
             {
-                return await (isAlone ? call(state, cancellationToken) : _race.RunAsync(state, call, isChange, cancellationToken)).ConfigureAwait(false);
+                var attempt = race?.RunAsync(state, call, isChange, cancellationToken) ?? call(state, cancellationToken);
+                return await attempt.ConfigureAwait(false);
             }
             catch (PimException exception) when (exception is UnavailableException or UnknownOutcomeException or ConflictException)
             {

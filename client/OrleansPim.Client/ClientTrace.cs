@@ -47,7 +47,15 @@ internal readonly struct TracedCalls(CallPolicy policy, string method)
             (policy, state, call: Count(call, isChange), isChange, cancellationToken),
             static one => one.policy.ExecuteAsync(one.state, one.call, one.isChange, one.cancellationToken));
 
-    /// <summary>Executes a call with retries, but without parallel attempts.</summary>
+    /// <inheritdoc cref="CallPolicy.ExecuteLongAsync"/>
+    public Task<TResult> ExecuteLongAsync<TState, TResult>(
+        TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken) =>
+        ClientTrace.RunAsync(
+            method,
+            (policy, state, call: Count(call, isChange), isChange, cancellationToken),
+            static one => one.policy.ExecuteLongAsync(one.state, one.call, one.isChange, one.cancellationToken));
+
+    /// <summary>Executes a call that creates a password or a link: with retries, but without parallel attempts, of which a late one would replace it.</summary>
     public Task<TResult> ExecuteAloneAsync<TState, TResult>(TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken) =>
         ClientTrace.RunAsync(
             method,

@@ -34,7 +34,8 @@ public sealed class PimClientOptions
     /// <summary>
     /// Gets or sets how long a call waits for a response before a parallel (hedged) attempt starts: 100 ms to 60 s. The default is 3 s. The new attempt reaches
     /// the silo that took over from a hung one, and the first response wins. Set it longer than silos wait for their regions, or calls are duplicated
-    /// needlessly. When the connection to a silo is lost, calls do not wait this long. Calls that create a password are never hedged.
+    /// needlessly. When the connection to a silo is lost, calls do not wait this long. Calls that may be slow, such as reads of the history, are
+    /// hedged only after such a loss. Calls that create a password or a one-time link are never hedged.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan AnswerPatience { get; set; } = TimeSpan.FromSeconds(3);

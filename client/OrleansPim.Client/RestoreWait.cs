@@ -11,7 +11,7 @@ internal static class RestoreWait
             return result;
         var start = result.Sequence;
         while (result.UnderWay is not null)
-            result = await calls.ExecuteAloneAsync(state, call, isChange: true, cancellationToken).ConfigureAwait(false);
+            result = await calls.ExecuteLongAsync(state, call, isChange: true, cancellationToken).ConfigureAwait(false);
 
         // A poll after the restore has finished is reported as a repetition, even if this call started the restore.
         return result with { IsRepeated = result.IsRepeated && result.Sequence <= start };

@@ -41,7 +41,7 @@ public partial class SubscriberClient
 
     /// <inheritdoc cref="ISubscriberGrain.ShareAsync"/>
     internal Task<ShareResult> ShareAsync(RequestId requestId, DeviceId device, ShareChange change, CancellationToken cancellationToken) =>
-        NameAsync(requestId, Calls().ExecuteAloneAsync(
+        NameAsync(requestId, Calls().ExecuteLongAsync(
             _grain, (grain, token) => grain.ShareAsync(requestId, device, change, token), isChange: true, cancellationToken));
 
     /// <inheritdoc cref="ISubscriberGrain.ReadSharedAsync"/>

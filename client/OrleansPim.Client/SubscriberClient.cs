@@ -71,7 +71,7 @@ public partial class SubscriberClient : ISubscriberClient
         : info.Profile ?? throw new UnavailableException("The silo's version does not support profiles.");
 
     /// <inheritdoc cref="ISubscriberGrain.SetProfileAsync"/>
-    public Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken) => NameAsync(requestId, Calls().ExecuteAloneAsync(
+    public Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken) => NameAsync(requestId, Calls().ExecuteLongAsync(
         (_grain, requestId, device, profile),
         static async (call, token) =>
         {
@@ -124,7 +124,7 @@ public partial class SubscriberClient : ISubscriberClient
         _grain, static (grain, token) => grain.ReleaseAndPauseAsync(token), cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.PreviewLossAsync"/>
-    public Task<SubscriberHold> PreviewLossAsync(CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
+    public Task<SubscriberHold> PreviewLossAsync(CancellationToken cancellationToken) => Calls().ExecuteLongAsync(
         _grain, static (grain, token) => grain.PreviewLossAsync(token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.AddDeviceAsync"/>
@@ -148,8 +148,7 @@ public partial class SubscriberClient : ISubscriberClient
         static (call, token) => call._grain.RevokeDeviceAsync(call.requestId, call.device, token), isChange: true, cancellationToken));
 
     /// <inheritdoc cref="ISubscriberGrain.ReturnDeviceAsync"/>
-    /// <remarks>Never attempted in parallel, because it reads the whole history.</remarks>
-    public Task<RefusalReason?> ReturnDeviceAsync(DeviceId device, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
+    public Task<RefusalReason?> ReturnDeviceAsync(DeviceId device, CancellationToken cancellationToken) => Calls().ExecuteLongAsync(
         (_grain, device, id: _requestIds.Next()),
         static (call, token) => call._grain.ReturnDeviceAsync(call.id, call.device, token), isChange: true, cancellationToken);
 
@@ -191,18 +190,15 @@ public partial class SubscriberClient : ISubscriberClient
         Calls(), (_grain, request with { Patience = request.Patience ?? RestorePatience }), static (call, token) => call._grain.RestoreAsync(call.Item2, token), cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.PreviewRestoreAsync"/>
-    /// <remarks>Never attempted in parallel, because it may read a history.</remarks>
-    public Task<RestoreResult> PreviewRestoreAsync(RestoreRequest request, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
+    public Task<RestoreResult> PreviewRestoreAsync(RestoreRequest request, CancellationToken cancellationToken) => Calls().ExecuteLongAsync(
         (_grain, request), static (call, token) => call._grain.PreviewRestoreAsync(call.request, token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.FindSequenceAsync"/>
-    /// <remarks>Never attempted in parallel, because it reads the whole history.</remarks>
-    public Task<long> FindSequenceAsync(DateTimeOffset time, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
+    public Task<long> FindSequenceAsync(DateTimeOffset time, CancellationToken cancellationToken) => Calls().ExecuteLongAsync(
         (_grain, time), static (call, token) => call._grain.FindSequenceAsync(call.time, token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.GetReleasesAsync"/>
-    /// <remarks>Never attempted in parallel, because it reads the whole history.</remarks>
-    public Task<IReadOnlyList<ReleaseActivity>> GetReleasesAsync(DateTimeOffset? since, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
+    public Task<IReadOnlyList<ReleaseActivity>> GetReleasesAsync(DateTimeOffset? since, CancellationToken cancellationToken) => Calls().ExecuteLongAsync(
         (_grain, since), static (call, token) => call._grain.GetReleasesAsync(call.since, token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.RevertReleaseAsync"/>

@@ -42,11 +42,11 @@ public sealed class SubscriberFeeds
 
     /// <inheritdoc cref="ISubscriberGrain.ChangeFeedsAsync"/>
     public Task<RefusalReason?> ChangeAsync(RequestId requestId, DeviceId device, FeedChange change, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ChangeFeedsAsync(requestId, device, change, token), isChange: true, cancellationToken);
+        Calls().ExecuteLongAsync(_grain, (grain, token) => grain.ChangeFeedsAsync(requestId, device, change, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.OpenCalendarLinkAsync"/>
     public Task<LinkedCalendar?> OpenLinkAsync(string hash, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.OpenCalendarLinkAsync(hash, token), isChange: false, cancellationToken);
+        Calls().ExecuteLongAsync(_grain, (grain, token) => grain.OpenCalendarLinkAsync(hash, token), isChange: false, cancellationToken);
 
     /// <summary>Records what the service has fetched. That is the service's change, whichever device asked for the calendar.</summary>
     internal Task RecordReadingAsync(PutFeed reading, CancellationToken cancellationToken) =>

@@ -25,11 +25,11 @@ public sealed class SubscriberHistory : IUndoableHistory
     internal SubscriberClient? Subscriber { get; init; }
 
     /// <inheritdoc cref="ISubscriberGrain.GetHistoryAsync"/>
-    public Task<HistoryPage> ReadAsync(HistoryRequest request, CancellationToken cancellationToken) => Calls("GetHistoryAsync").ExecuteAloneAsync(
+    public Task<HistoryPage> ReadAsync(HistoryRequest request, CancellationToken cancellationToken) => Calls("GetHistoryAsync").ExecuteLongAsync(
         (_grain, request), static (call, token) => call._grain.GetHistoryAsync(call.request, token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.GetDetailsAsync"/>
-    public Task<DetailsPage> GetDetailsAsync(DetailsRequest request, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
+    public Task<DetailsPage> GetDetailsAsync(DetailsRequest request, CancellationToken cancellationToken) => Calls().ExecuteLongAsync(
         (_grain, request), static (call, token) => call._grain.GetDetailsAsync(call.request, token), isChange: false, cancellationToken);
 
     /// <inheritdoc/>
@@ -56,7 +56,7 @@ public sealed class SubscriberHistory : IUndoableHistory
         request = request with { Patience = request.Patience ?? Patience, Quota = pass is null ? request.Quota : _quota };
         while (true)
         {
-            var result = await Calls().ExecuteAloneAsync(_grain, SendAsync, isChange: true, cancellationToken).ConfigureAwait(false);
+            var result = await Calls().ExecuteLongAsync(_grain, SendAsync, isChange: true, cancellationToken).ConfigureAwait(false);
             if (result.UnderWay is null)
                 return result;
         }
@@ -66,7 +66,7 @@ public sealed class SubscriberHistory : IUndoableHistory
     }
 
     /// <inheritdoc cref="ISubscriberGrain.PreviewUndoAsync"/>
-    public Task<UndoResult> PreviewUndoAsync(UndoRequest request, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
+    public Task<UndoResult> PreviewUndoAsync(UndoRequest request, CancellationToken cancellationToken) => Calls().ExecuteLongAsync(
         (_grain, request), static (call, token) => call._grain.PreviewUndoAsync(call.request, token), isChange: false, cancellationToken);
 
     /// <summary>Restores the items that mass deletions removed. Other deletions are kept, including those by the same device in other collections.</summary>
@@ -109,7 +109,7 @@ public sealed class SubscriberHistory : IUndoableHistory
     }
 
     /// <inheritdoc cref="ISubscriberGrain.SettleDeletionsAsync"/>
-    public Task<bool> SettleDeletionsAsync(RequestId requestId, DeviceId device, IReadOnlyList<long> deletions, bool isOnPurpose, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
+    public Task<bool> SettleDeletionsAsync(RequestId requestId, DeviceId device, IReadOnlyList<long> deletions, bool isOnPurpose, CancellationToken cancellationToken) => Calls().ExecuteLongAsync(
         (_grain, requestId, device, deletions, isOnPurpose),
         static (call, token) => call._grain.SettleDeletionsAsync(call.requestId, call.device, call.deletions, call.isOnPurpose, token), isChange: true, cancellationToken);
 

@@ -14,15 +14,15 @@ public sealed class SubscriberPush
 
     /// <inheritdoc cref="ISubscriberGrain.RegisterPushAsync"/>
     public Task<PushResult> RegisterAsync(PushRegistration registration, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.RegisterPushAsync(registration, token), isChange: true, cancellationToken);
+        Calls().ExecuteLongAsync(_grain, (grain, token) => grain.RegisterPushAsync(registration, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.UnregisterPushAsync"/>
     public Task<bool> UnregisterAsync(PushId id, DeviceId by, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.UnregisterPushAsync(id, by, token), isChange: true, cancellationToken);
+        Calls().ExecuteLongAsync(_grain, (grain, token) => grain.UnregisterPushAsync(id, by, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.HintAsync"/>
     public Task<bool> HintAsync(LinkHint hint, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.HintAsync(hint, token), isChange: false, cancellationToken);
+        Calls().ExecuteLongAsync(_grain, (grain, token) => grain.HintAsync(hint, token), isChange: false, cancellationToken);
 
     /// <summary>Gets the current change marks of everything in the subscriber's homes.</summary>
     /// <param name="device">The calling device.</param>

@@ -43,7 +43,7 @@ public sealed class SubscriberScheduling
 
     /// <inheritdoc cref="INoticeGrain.RaiseNoticeAsync"/>
     public Task<bool> RaiseNoticeAsync(RequestId requestId, AccountNotice notice, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.RaiseNoticeAsync(requestId, notice, token), isChange: true, cancellationToken);
+        Calls().ExecuteLongAsync(_grain, (grain, token) => grain.RaiseNoticeAsync(requestId, notice, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISchedulingGrain.GetQuestionsAsync"/>
     /// <remarks><see cref="AnswerSendingQuestion"/> answers one.</remarks>
@@ -135,23 +135,23 @@ public sealed class SubscriberScheduling
 
     /// <inheritdoc cref="ISchedulingGrain.ChangeSchedulingAsync"/>
     public Task<RefusalReason?> ChangeAsync(RequestId requestId, DeviceId device, SchedulingChange change, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ChangeSchedulingAsync(requestId, device, change, token), isChange: true, cancellationToken);
+        Calls().ExecuteLongAsync(_grain, (grain, token) => grain.ChangeSchedulingAsync(requestId, device, change, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISchedulingGrain.FindByAddressAsync"/>
     public Task<SubscriberId?> FindByAddressAsync(string address, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.FindByAddressAsync(address, token), isChange: false, cancellationToken);
+        Calls().ExecuteLongAsync(_grain, (grain, token) => grain.FindByAddressAsync(address, token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISchedulingGrain.OpenInvitationAsync"/>
     public Task<GuestInvitation?> OpenInvitationAsync(GuestToken token, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, stop) => grain.OpenInvitationAsync(token, stop), isChange: false, cancellationToken);
+        Calls().ExecuteLongAsync(_grain, (grain, stop) => grain.OpenInvitationAsync(token, stop), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISchedulingGrain.RespondAsync"/>
     public Task<GuestResponseOutcome> RespondAsync(RequestId requestId, GuestToken token, GuestResponse response, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, stop) => grain.RespondAsync(requestId, token, response, stop), isChange: true, cancellationToken);
+        Calls().ExecuteLongAsync(_grain, (grain, stop) => grain.RespondAsync(requestId, token, response, stop), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISchedulingGrain.ReceiveForwardedAsync"/>
     internal Task<ForwardingOutcome> ReceiveForwardedAsync(ForwardingToken token, ForwardedMail mail, CancellationToken cancellationToken) =>
-        Calls().ExecuteAloneAsync(_grain, (grain, stop) => grain.ReceiveForwardedAsync(token, mail, stop), isChange: true, cancellationToken);
+        Calls().ExecuteLongAsync(_grain, (grain, stop) => grain.ReceiveForwardedAsync(token, mail, stop), isChange: true, cancellationToken);
 
     /// <summary>Returns the same calls within a host's memory budget, and with a guard that sees the changes of an answer first.</summary>
     internal SubscriberScheduling Within(IReadMemory memory, Action<IReadOnlyList<Change>> guard) =>

@@ -242,6 +242,21 @@ public sealed class CallPolicyTests
     }
 
     [Fact]
+    public async Task A_long_call_is_made_again_only_when_a_silo_is_lost()
+    {
+        var policy = new CallPolicy(Options.Create(new PimClientOptions()), _losses, _time);
+        var work = policy.ExecuteLongAsync(0, (_, _) => CallAsync(), isChange: false, TestContext.Current.CancellationToken);
+
+        _time.Advance(TimeSpan.FromSeconds(25));
+        var callsBeforeLoss = _calls;
+        Lose();
+
+        Assert.Equal((1, 2), (callsBeforeLoss, await work));
+
+        Task<int> CallAsync() => ++_calls == 1 ? new TaskCompletionSource<int>().Task : Task.FromResult(_calls);
+    }
+
+    [Fact]
     public async Task A_silo_that_is_found_repeats_no_call()
     {
         var result = await RaceAsync(_ =>
