@@ -30,7 +30,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
     /// The cases, by the token:
     /// (1) it cannot be verified, or its epoch is <see cref="FormerEpochs.IsFurtherUnrelated">a further unrelated one</see>: see <see cref="UnprovenToken"/>;
     /// (2) it is ahead of the state, or of an unknown epoch: either the state is stale or data is lost, and a linearizable read decides;
-    /// (3) it is of an abandoned epoch: the page starts no later than the last common entry, and the token never expires;
+    /// (3) it is of an abandoned epoch: the page starts no later than the last common entry, or has all items, and the token never expires;
     /// (4) otherwise the page starts at the token, or at the beginning if there is none.
     /// </remarks>
     public async Task<SyncPage?> AnswerAsync(SyncRequest request, CancellationToken cancellationToken)
@@ -53,7 +53,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
             if (ListingPauses.IsPartial(state))
                 changes.RunInBackground(DeviceId.Administration, (current, _) => ListingPauses.DecideKnownGap(current));
             if (common == 0)
-                ListingPauses.CheckResend(state);
+                return SendAll(state, request, RemovalsAfterLoss(state));
         }
 
         if (request is { Epoch: null, Since: 0 })
@@ -91,6 +91,9 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
 
         bool IsAhead(SubscriberState known) => request.Epoch == known.Epoch && MarkOf(request).Sequence > known.Sequence;
     }
+
+    // A person has made each deletion since the loss. A ledger that began again after a total loss has no such point, and sends no removal.
+    private static long RemovalsAfterLoss(SubscriberState state) => FormerEpochs.FindNewestLoss(state) is > 0 and var loss ? loss : long.MaxValue;
 
     private static LedgerSighting MarkOf(SyncRequest request) => new(request.Epoch!.Value, Math.Max(request.Since, request.AtLeast));
 

@@ -97,6 +97,20 @@ public sealed class LifetimeRegressionTests
         """);
 
     [Fact]
+    public Task A_phone_whose_whole_epoch_was_lost_learns_of_later_deletions() => RunAsync("""
+        node
+        join ann Token Listing
+        add ann Token 2
+        sync ann Listing
+        backup
+        regions Lost Lost Lost
+        recover Syncing
+        regions Lost Lost Lost
+        recover Offline
+        delete ann Listing 0
+        """);
+
+    [Fact]
     public Task An_account_that_the_vault_has_erased_is_not_created_again_after_a_full_restore() => RunAsync("""
         node
         join ann Listing

@@ -7,6 +7,8 @@ namespace OrleansPim.Tests.Lifetimes.Checks;
 /// <summary>Applies the rules to what devices and the carrier see. It uses only HTTP, and no code of the product.</summary>
 internal sealed class Checker(Deployment service, LossReports reports, Action<string> log)
 {
+    private readonly Dictionary<Fact, DateTimeOffset> _observedAt = [];
+
     /// <summary>Syncs a device, and checks what it has received and dropped.</summary>
     /// <returns>Whether all requests succeeded.</returns>
     public async Task<bool> SyncAsync(Device device)
@@ -150,6 +152,7 @@ internal sealed class Checker(Deployment service, LossReports reports, Action<st
     private void Observe(Fact fact, string mark)
     {
         if (fact.Observe(mark) is { } acknowledgedAt)
-            reports.NoteLoss(fact, acknowledgedAt);
+            reports.NoteLoss(fact, acknowledgedAt, _observedAt.GetValueOrDefault(fact));
+        _observedAt[fact] = service.Clock.GetUtcNow();
     }
 }

@@ -24,7 +24,7 @@ internal sealed class Fact(string account, string key)
     /// <summary>What a person chose last.</summary>
     public Value Wanted { get; private set; } = Value.Absent;
 
-    /// <summary>Whether the service was ever seen with a value from before an acknowledged change, which a disaster may have taken.</summary>
+    /// <summary>Whether a disaster may have taken an acknowledged change, and no observation has shown that it survived.</summary>
     public bool HasLostChange { get; private set; }
 
     /// <summary>Whether a disaster has struck while no survivor was known to have the newest value.</summary>
@@ -64,6 +64,8 @@ internal sealed class Fact(string account, string key)
 
     public void Acknowledge(Value value, DateTimeOffset time)
     {
+        // Nobody can find out any more whether an earlier change that is in doubt has survived.
+        HasLostChange |= _history.Skip(Floor + 1).Any(entry => entry.AcknowledgedAt is not null);
         _history.Add((value, time));
         Floor = Count - 1;
     }

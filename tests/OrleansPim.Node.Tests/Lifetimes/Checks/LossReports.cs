@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.RegularExpressions;
 
 namespace OrleansPim.Tests.Lifetimes.Checks;
@@ -10,23 +9,22 @@ internal sealed partial class LossReports
     // Times are printed in whole seconds, and a backup that runs beside a step may miss that step's changes.
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(2);
 
-    private readonly StringBuilder _printed = new();
-    private readonly List<(Fact Fact, DateTimeOffset AcknowledgedAt)> _losses = [];
+    private readonly List<(string Text, DateTimeOffset At)> _printed = [];
+    private readonly List<(Fact Fact, DateTimeOffset AcknowledgedAt, DateTimeOffset SeenAt)> _losses = [];
     private bool _isComplete = true;
 
-    /// <summary>Begins an incident. The reports of earlier ones stay only if that incident is still open.</summary>
-    public void Begin()
-    {
-        if (_isComplete)
-            _printed.Clear();
-        _isComplete = false;
-    }
+    /// <summary>Begins an incident.</summary>
+    public void Begin() => _isComplete = false;
 
-    public void NotePrinted(string text) => _printed.AppendLine(text);
+    public void NotePrinted(string text, DateTimeOffset time) => _printed.Add((text, time));
 
-    public void NoteLoss(Fact fact, DateTimeOffset acknowledgedAt)
+    /// <summary>Records a loss. Only what was printed since the fact was last seen can report it.</summary>
+    /// <param name="fact">The fact.</param>
+    /// <param name="acknowledgedAt">The time of the first lost change.</param>
+    /// <param name="observedAt">The time of the previous observation. A suspended account may not be observed for several incidents.</param>
+    public void NoteLoss(Fact fact, DateTimeOffset acknowledgedAt, DateTimeOffset observedAt)
     {
-        _losses.Add((fact, acknowledgedAt));
+        _losses.Add((fact, acknowledgedAt, observedAt > acknowledgedAt ? observedAt : acknowledgedAt));
         if (_isComplete)
             Check();
     }
@@ -43,10 +41,10 @@ internal sealed partial class LossReports
 
     private void Check()
     {
-        var printed = _printed.ToString();
-        var starts = PeriodPattern().Matches(printed).Select(match => DateTimeOffset.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture)).ToList();
-        foreach (var (fact, acknowledgedAt) in _losses)
+        foreach (var (fact, acknowledgedAt, seenAt) in _losses)
         {
+            var printed = string.Join('\n', _printed.Where(output => output.At >= seenAt).Select(output => output.Text));
+            var starts = PeriodPattern().Matches(printed).Select(match => DateTimeOffset.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture)).ToList();
             var isNamed = Regex.IsMatch(printed, $@"\b{Regex.Escape(fact.Account)}\b");
             var isInPeriod = starts.Exists(start => start - Tolerance <= acknowledgedAt);
             if (!isNamed && !isInPeriod)

@@ -19,6 +19,9 @@ internal sealed partial class Operator(Lifetime life)
     // A timer ends these findings, and timers do not follow the lifetime's clock.
     private static readonly string[] EndedByTimers = ["amnesia-guard-tripped", "integrity-violation", "vault-not-rehearsed"];
 
+    // Processes report in real time, so they look silent while the clock skips.
+    private static readonly string[] CausedBySkips = ["no-gateway", "process-silent", "vault-silent"];
+
     // The commands that a recovery has printed for the time after the start.
     private readonly Queue<string> _postponed = [];
 
@@ -175,7 +178,7 @@ internal sealed partial class Operator(Lifetime life)
                 }
             }
 
-            await PauseAsync();
+            await PauseAsync(skipsTime: !findings.All(finding => CausedBySkips.Contains(finding.Kind)));
         }
 
         throw new Violation(Rule.ItEnds, $"These findings stay after their commands: {string.Join(", ", findings.Select(finding => finding.Kind))}.");
@@ -184,14 +187,15 @@ internal sealed partial class Operator(Lifetime life)
     private async Task AwaitRepairsAsync()
     {
         for (var check = 0; check < MaximumStatusChecks && (await ReadFindingsAsync()).Any(IsRegionRepair); check++)
-            await PauseAsync();
+            await PauseAsync(skipsTime: true);
 
         static bool IsRegionRepair(Finding finding) => finding.Kind is "region-rebuilding" or "region-catching-up" or "starting";
     }
 
-    private async Task PauseAsync()
+    private async Task PauseAsync(bool skipsTime)
     {
-        Service.Clock.Skip(StatusSkip);
+        if (skipsTime)
+            Service.Clock.Skip(StatusSkip);
         await Task.Delay(StatusPause, TimeProvider.System);
     }
 
@@ -209,7 +213,7 @@ internal sealed partial class Operator(Lifetime life)
     {
         var result = await Service.Site.RunAsync($"{Service.Connection} {line}");
         life.Log($"$ {line.Trim()} (exit code {result.ExitCode})\n{result.Output}{result.Error}");
-        life.Reports.NotePrinted(result.Output + result.Error);
+        life.Reports.NotePrinted(result.Output + result.Error, life.Now);
         LackingPhotos.UnionWith(LostPhotos().Matches(result.Output).Select(match => match.Groups[1].Value));
         foreach (Match later in CommandForLater().Matches(result.Output))
             _postponed.Enqueue(later.Groups[1].Value);

@@ -47,10 +47,20 @@ internal static class Ending
         Device? unserved = null;
         foreach (var device in FindEntitled(life))
         {
-            if (!await life.Checker.SyncAsync(device))
+            if (!await life.Checker.SyncAsync(device) && !await WaitsForLostPhotoAsync(life, device))
                 unserved ??= device;
         }
 
         return unserved;
+    }
+
+    // The device gets its listing, and cannot download a photo that no survivor had.
+    private static async Task<bool> WaitsForLostPhotoAsync(Lifetime life, Device device)
+    {
+        var account = device.Account;
+        if (device.Kind != DeviceKind.Mirror || device.Waiting.Count > 0 || !life.Operator.LackingPhotos.Contains(account.Id))
+            return false;
+        var listing = await account.Connect(life.Service.Gateway!).PropfindAsync(account.FolderOf(ItemKind.Photo), 1, "<getetag/>");
+        return listing.Code == 207;
     }
 }
