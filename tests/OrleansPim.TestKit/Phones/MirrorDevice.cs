@@ -140,11 +140,16 @@ internal sealed class MirrorDevice(bool usesTokens, bool usesMultiget)
     {
         var listed = answer.Hrefs.Where(path => path != folder).ToLookup(path => IsRemoved(answer, path));
         Remove(item => IsAt(folder, item) && !IsWaiting(item) && (isWhole ? !listed[false].Any(path => IsAt(path, item)) : listed[true].Contains(item)));
+        var hasAll = true;
         foreach (var path in listed[false].Where(path => !path.EndsWith('/') && !IsWaiting(path)))
         {
             if (ValueOf(answer, path, Dav + "getetag") != _tags.GetValueOrDefault(path))
-                await DownloadAsync(phone, path);
+                hasAll &= await TryAsync(DownloadAsync(phone, path));
         }
+
+        // Like rclone, it fetches the other items first.
+        if (!hasAll)
+            throw new HttpRequestException($"Not all items of {folder} could be downloaded.");
     }
 
     private async Task DownloadAsync(Phone phone, string path)

@@ -36,9 +36,9 @@ public sealed class AcceptedLossTests(GatewayHost host)
         Assert.Equal([phone.Contacts + "e.vcf"], (await phone.SyncAsync(phone.Contacts, old)).Hrefs);
     }
 
-    /// <summary>Found by reading: the manual said that a change on the phone brings a lost item back.</summary>
-    [Fact]
-    public async Task What_was_lost_comes_back_as_a_copy_and_a_change_of_it_is_refused()
+    /// <summary>A long body is checked before it is read, which must not refuse the lost tag either.</summary>
+    [Theory, InlineData(10), InlineData(100_000)]
+    public async Task What_was_lost_comes_back_by_an_edit_or_as_a_copy(int nameLength)
     {
         var phone = await host.NewPhoneAsync();
         var before = host.Cluster.Stores.Select(store => store.TakeSnapshot()).ToList();
@@ -48,12 +48,14 @@ public sealed class AcceptedLossTests(GatewayHost host)
         Assert.Equal(503, (await phone.SyncAsync(phone.Contacts, token)).Code);
         await host.Client.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None);
 
+        var edited = Samples.Card("a", new string('x', nameLength));
+        Assert.Equal(201, (await phone.PutCardAsync("a.vcf", edited, ("If-Match", lost.ETag!))).Code);
         Assert.Equal(412, (await phone.PutCardAsync("a.vcf", Samples.Card("a", "Changed"), ("If-Match", lost.ETag!))).Code);
         Assert.Equal(201, (await phone.PutCardAsync("copy.vcf", Samples.Card("copy"), ("If-None-Match", "*"))).Code);
     }
 
     [Fact]
-    public async Task A_phone_of_another_epoch_gets_everything_and_removes_nothing()
+    public async Task A_phone_of_another_epoch_waits_for_the_confirmation_and_then_removes_nothing()
     {
         var phone = await host.NewPhoneAsync();
         var without = host.Cluster.Stores.Select(store =>
@@ -65,7 +67,11 @@ public sealed class AcceptedLossTests(GatewayHost host)
         await again.PutCardAsync("b.vcf", Samples.Card("b"));
         Assert.Equal(503, (await again.SyncAsync(phone.Contacts, token)).Code);
 
-        Assert.Null((await host.Client.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None)).MayBeMissing);
+        var subscriber = host.Client.Subscriber(phone.Subscriber);
+        Assert.Null((await subscriber.AcceptLossAsync(CancellationToken.None)).MayBeMissing);
+        Assert.Equal(503, (await again.SyncAsync(phone.Contacts, token)).Code);
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None);
+        await subscriber.Access.ResumeListingsAsync(info.ListingPause!.Since, DeviceId.Administration, CancellationToken.None);
         var sync = await again.SyncAsync(phone.Contacts, token);
 
         Assert.Equal((207, phone.Contacts + "b.vcf"), (sync.Code, Assert.Single(sync.Hrefs)));

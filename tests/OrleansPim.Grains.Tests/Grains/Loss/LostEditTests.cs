@@ -1,6 +1,5 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Contracts.Items;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;

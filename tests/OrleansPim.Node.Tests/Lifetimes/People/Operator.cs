@@ -79,6 +79,9 @@ internal sealed partial class Operator(Lifetime life)
 
     private static bool IsCommand(string line) => line.StartsWith("  ", StringComparison.Ordinal);
 
+    private static IEnumerable<string> FindCommands(CommandLine result) =>
+        result.Output.Split(Environment.NewLine).Where(line => line.StartsWith("  pim ", StringComparison.Ordinal));
+
     // Each element is one action, after which a device may sync.
     private async IAsyncEnumerable<string> WorkAsync()
     {
@@ -143,12 +146,25 @@ internal sealed partial class Operator(Lifetime life)
         if (line == Triage.StopText)
             await Service.StopAsync();
         else if (line is Triage.StartText or StartKeys.RestartText)
-            life.Log(await Service.StartAsync() ?? "The service is started.");
+            await StartAsync();
         else if (IsCommand(line))
             await RunAsync(line);
         else
             return false;
         return true;
+    }
+
+    // A refused start may name the settings that it lacks.
+    private async Task StartAsync()
+    {
+        var refusal = await Service.StartAsync();
+        life.Log(refusal ?? "The service is started.");
+        var exports = refusal?.Split(Environment.NewLine).Where(line => line.StartsWith("  export ", StringComparison.Ordinal)).ToList() ?? [];
+        if (exports.Count == 0)
+            return;
+        foreach (var export in exports)
+            await RunAsync(export);
+        life.Log(await Service.StartAsync() ?? "The service is started.");
     }
 
     private async IAsyncEnumerable<string> ClearFindingsAsync()
@@ -160,7 +176,13 @@ internal sealed partial class Operator(Lifetime life)
             findings = await ReadFindingsAsync();
             if (findings.Count == 0)
             {
-                await RunAsync("pim impact");
+                // A silo's status has only its own holds.
+                foreach (var next in FindCommands(await RunAsync("pim impact")))
+                {
+                    await RunAsync(next);
+                    yield return next;
+                }
+
                 yield break;
             }
 
@@ -171,7 +193,7 @@ internal sealed partial class Operator(Lifetime life)
                 var lacksAddress = finding.IsAboutVault && !finding.Command!.Contains("--url", StringComparison.Ordinal);
                 var result = await RunAsync(finding.Command + (lacksAddress ? Service.VaultOption : string.Empty));
                 yield return finding.Command!;
-                foreach (var next in result.Output.Split(Environment.NewLine).Where(line => line.StartsWith("  pim ", StringComparison.Ordinal)))
+                foreach (var next in FindCommands(result))
                 {
                     await RunAsync(next);
                     yield return next;
