@@ -27,11 +27,13 @@ public sealed partial class TotalLossTests
         var (full, list) = (await phone.SyncAsync(phone.Contacts, ""), await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>"));
         var impact = await CommandLine.RunAsync(fresh, "impact");
         var accepted = await CommandLine.RunAsync(fresh, "subscriber", "accept-loss", "ann");
+        var paused = await phone.SyncAsync(phone.Contacts, token);
+        (await CommandLine.RunAsync(fresh, "subscriber", "resume-listings", "ann")).Succeeded();
         var again = await phone.SyncAsync(phone.Contacts, token);
 
         Assert.Equal((503, 503, 503, 503), (sync.Code, lost.Code, full.Code, list.Code));
         Assert.Contains("phone", impact.Output, StringComparison.Ordinal);
-        Assert.Equal((0, 207), (accepted.ExitCode, again.Code));
+        Assert.Equal((0, 503, 207), (accepted.ExitCode, paused.Code, again.Code));
         Assert.Empty(again.Hrefs);
         Assert.NotEqual(token, again.SyncToken);
         Assert.Equal(207, (await phone.SyncAsync(phone.Contacts, again.SyncToken)).Code);

@@ -172,7 +172,15 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
 
         // Only with the sync token key is a token valid. Without it, a refusal makes the device compare listings, which is safe if nothing is lost.
         var sync = await Phone.SyncAsync(Phone.Contacts, history.Token);
-        if (@case.Disaster is { Folder: Fate.Lost, Vault: Fate.Lost } && sync.Code == 403)
+        var isKeyLost = @case.Disaster is { Folder: Fate.Lost, Vault: Fate.Lost };
+        if (isKeyLost && sync.Code == 503)
+        {
+            // The device would get all items again, which waits for the end of a pause.
+            await RunAsync("pim subscriber resume-listings ann");
+            sync = await Phone.SyncAsync(Phone.Contacts, history.Token);
+        }
+
+        if (isKeyLost && sync.Code == 403)
         {
             Assert.Equal(history.Items, Promised);
             return;
