@@ -38,15 +38,19 @@ internal static class ScrubCommand
             printer.Line(string.Create(
                 CultureInfo.InvariantCulture,
                 $"Subscribers with data missing from all regions: {report.Incomplete:N0}. Run pim impact for the list and the next steps."));
-        printer.Line(report.IsSound
-            ? "All regions are complete and intact."
-            : report is { Failed: 0, Incomplete: > 0 } ? "UNHEALTHY: data is missing from all regions."
-            : string.Create(CultureInfo.InvariantCulture, $"UNHEALTHY: {report.Failed:N0} replicas are damaged or archived, or a region was not checked."));
+        printer.Line(Judge(report));
         if (report is { IsSound: false, Failed: 0, Incomplete: 0, Sick.Count: 0 })
             printer.Line("A scrub also stays unfinished during a full restore. Run pim status to see whether one is in progress.");
         foreach (var region in report.Sick)
             DiagnosisText.Print(printer, region.Name, region.Diagnosis);
     }
+
+    private static string Judge(ScrubReport report) => report switch
+    {
+        { IsSound: true } => "All regions are complete and intact.",
+        { Failed: 0, Incomplete: > 0 } => "UNHEALTHY: data is missing from all regions.",
+        _ => string.Create(CultureInfo.InvariantCulture, $"UNHEALTHY: {report.Failed:N0} replicas are damaged or archived, or a region was not checked."),
+    };
 
     private static string Rate(ScrubReport report) =>
         string.Create(CultureInfo.InvariantCulture, $"{(report.Seconds > 0 ? report.Done / report.Seconds : 0):N0} per second");
