@@ -90,7 +90,8 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
             while (true)
             {
                 var next = Task.WhenAny(running);
-                if (running.Count <= ExtrasLimit && await IsSilentAsync(next, limit, loss).ConfigureAwait(false))
+                var mayHedge = running.Count <= ExtrasLimit;
+                if (mayHedge && await IsSilentAsync(next, limit, loss).ConfigureAwait(false))
                     break;
                 var done = await next.ConfigureAwait(false);
                 if (running.Count == 1 || IsAnswer(done) || time.GetElapsedTime(start) >= LongestRace)
