@@ -55,7 +55,7 @@ internal readonly struct TracedCalls(CallPolicy policy, string method)
             (policy, state, call: Count(call, isChange), isChange, cancellationToken),
             static one => one.policy.ExecuteLongAsync(one.state, one.call, one.isChange, one.cancellationToken));
 
-    /// <summary>Executes a call that creates a password or a link: with retries, but without parallel attempts, of which a late one would replace it.</summary>
+    /// <summary>Executes a call whose late attempt would do harm, such as replace a password: with retries, but without parallel attempts.</summary>
     public Task<TResult> ExecuteAloneAsync<TState, TResult>(TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken) =>
         ClientTrace.RunAsync(
             method,

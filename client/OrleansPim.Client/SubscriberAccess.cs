@@ -60,7 +60,7 @@ public sealed class SubscriberAccess
         Calls().ExecuteLongAsync(_grain, (grain, token) => grain.RedeemAsync(secret, attempt, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.WithdrawLinksAsync"/>
-    public Task WithdrawAsync(bool withRecoveryCodes, CancellationToken cancellationToken) => Calls().ExecuteLongAsync(
+    public Task WithdrawAsync(bool withRecoveryCodes, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         _grain,
         async (grain, token) =>
         {
@@ -92,7 +92,7 @@ public sealed class SubscriberAccess
 
     /// <inheritdoc cref="ISubscriberGrain.ResyncAsync"/>
     public Task<long> ResyncDevicesAsync(ResyncTags tags, CancellationToken cancellationToken) =>
-        Calls().ExecuteLongAsync(_grain, (grain, token) => grain.ResyncAsync(tags, token), isChange: true, cancellationToken);
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ResyncAsync(tags, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.ChangeAccountAsync"/>
     public Task<int> ChangeAccountAsync(RequestId requestId, AccountChange change, CancellationToken cancellationToken) =>

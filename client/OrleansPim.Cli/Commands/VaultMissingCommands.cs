@@ -84,7 +84,7 @@ internal static class VaultMissingCommands
         if (run.IsGivenUp)
         {
             printer.Line("This data is given up, and no full restore is in progress. The items listed stay unreadable until they are replaced or repaired.");
-            printer.Line("Ask their owners to upload them again. The finding lost-everywhere ends within a few minutes.");
+            printer.Line("Ask their owners to upload them again. If the finding lost-everywhere stays for some minutes, run this again.");
         }
         else if (run.Subscribers.Count > 0 || run.IsRestoreUnfinished)
         {
