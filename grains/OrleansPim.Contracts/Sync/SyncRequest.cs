@@ -21,7 +21,7 @@ public sealed record SyncRequest
     /// <summary>
     /// Gets the number of changes after which a page ends: 1 to <see cref="MaximumLimit"/>. A token cannot point into an entry, so a page includes the rest of
     /// its last entry: at most <see cref="Changes.ChangeRequest.MaximumChanges"/> - 1 more changes. If tombstones were discarded, the first page of an initial
-    /// sync contains everything older than the remaining tombstones.
+    /// sync contains everything older than the remaining tombstones. After a data loss, a first page may contain the whole collection.
     /// </summary>
     [Id(2)]
     public int Limit { get; init; } = MaximumLimit;

@@ -28,13 +28,19 @@ internal static class LossDecider
             throw new ConflictException($"The ledger has moved from entry {expectedSequence} to entry {state.Sequence}. Check the subscriber again.");
         var subscriber = AccountRecord.Copy(state);
         subscriber.Epoch = FormerEpochs.ToBytes(epoch);
-        subscriber.FormerLives.Add(new StoredFormerLife { Epoch = state.Stored.Epoch, Sequence = lastCommon ?? state.Sequence });
+        var hasGap = lastCommon < state.Sequence;
+        subscriber.FormerLives.Add(new StoredFormerLife
+        {
+            Epoch = state.Stored.Epoch,
+            Sequence = lastCommon ?? state.Sequence,
+            LastSurviving = hasGap ? state.Sequence : 0,
+        });
         if (witnessed is { } other && other != state.Epoch)
             subscriber.FormerLives.Add(new StoredFormerLife { Epoch = FormerEpochs.ToBytes(other) });
         RecoveryRelease.Record(subscriber, recovery);
 
         // Each sign-out and each used code replaces the account record. So the lost ones are newer than that record, unless the history has a gap.
-        var since = lastCommonTime ?? StateViews.ToTime(lastCommon < state.Sequence ? state.BornUnixMs : state.Stored.CreatedUnixMs);
+        var since = lastCommonTime ?? StateViews.ToTime(hasGap ? state.BornUnixMs : state.Stored.CreatedUnixMs);
         subscriber.Rollback = RollbackNotice.Begin(state, since, time);
         ListingPauses.Begin(subscriber, paused, time.ToUnixTimeMilliseconds());
         return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber), _ => true);

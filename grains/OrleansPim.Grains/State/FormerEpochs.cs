@@ -17,8 +17,9 @@ internal static class FormerEpochs
     /// <returns><see langword="null"/> if the epoch is not listed as abandoned.</returns>
     public static long? LastCommon(SubscriberState state, Guid epoch) => Find(state, epoch)?.Sequence;
 
-    /// <summary>The last entry before the newest loss; <see langword="null"/> if the ledger has had none.</summary>
-    public static long? FindNewestLoss(SubscriberState state) => state.Stored.FormerLives.Max(former => (long?)former.Sequence);
+    /// <summary>The last entry that survived the newest loss; <see langword="null"/> if the ledger has had none.</summary>
+    public static long? FindNewestLoss(SubscriberState state) =>
+        state.Stored.FormerLives.Max(former => (long?)Math.Max(former.Sequence, former.LastSurviving));
 
     /// <summary>Whether an abandoned epoch shares no entry with this ledger. Devices are then known to have tokens of unrelated ledgers.</summary>
     public static bool HasUnrelated(SubscriberState state) => state.Stored.FormerLives.Any(former => former.Sequence == 0);

@@ -55,12 +55,12 @@ internal static class StateReads
     /// <remarks>
     /// A page never ends inside an entry, since a token cannot express that, so it may exceed the limit by one entry's changes. The first page of an initial
     /// sync also never ends below the sync floor (the newest dropped tombstone), because its token would already be too old. It includes all older items
-    /// instead.
+    /// instead. The first page of a resend never ends below a removal that it leaves out, because the next page would report that removal.
     /// </remarks>
     /// <param name="state">The state.</param>
     /// <param name="request">The request.</param>
-    /// <param name="removalsAfter">A first page normally has no removals. It includes those after this sequence.</param>
-    public static SyncPage? Sync(SubscriberState state, SyncRequest request, long removalsAfter = long.MaxValue)
+    /// <param name="removalsAfter">For a resend, the sequence after which removals are reported. Any other first page has no removals.</param>
+    public static SyncPage? Sync(SubscriberState state, SyncRequest request, long? removalsAfter = null)
     {
         if (state.FindCollection(request.Collection) is not { } collection)
             return null;
@@ -68,13 +68,14 @@ internal static class StateReads
         if (!isFirst && Judge(state, collection, request) is var token and not SyncTokenState.Valid)
             return NewRefusal(state, token);
 
+        var earliestEnd = Math.Max(collection.Stored.SyncFloor, FindLastHiddenRemoval(collection, removalsAfter));
         var (items, folders, last, bytes) = (new List<ItemChange>(), new List<FolderChange>(), 0L, 0L);
         foreach (var change in MemberChanges.Since(state, collection, request.Since))
         {
-            if (change.IsRemoval && request.Since == 0 && change.Sequence <= removalsAfter)
+            if (change.IsRemoval && request.Since == 0 && change.Sequence <= (removalsAfter ?? long.MaxValue))
                 continue;
             var isFull = items.Count + folders.Count >= request.Limit || bytes > ListRequest.MaximumPageBytes;
-            if (isFull && change.Sequence != last && last >= collection.Stored.SyncFloor)
+            if (isFull && change.Sequence != last && last >= earliestEnd)
                 return Resyncs.AddOwed(state, collection, request, NewPage(state, items, folders, last, hasMore: true));
             (last, bytes) = (change.Sequence, bytes + LongContent.PageBytesOf(change.Item?.Info?.Content?.Chunks.Count ?? 0));
             if (change.Item is { } item)
@@ -123,6 +124,9 @@ internal static class StateReads
         var sequences = state.IsOutline ? throw SubscriberState.NotLoaded() : FolderTree.Sequences(state);
         return [.. state.Collections.Values.Where(one => one.Id != CollectionId.ImportLog).Select(collection => collection.ToInfo(sequences[collection.Id]))];
     }
+
+    private static long FindLastHiddenRemoval(CollectionState collection, long? removalsAfter) =>
+        removalsAfter is null ? 0 : collection.Items.Tombstones.Values.Where(sequence => sequence <= removalsAfter).DefaultIfEmpty().Max();
 
     private static CollectionInfo InfoOf(SubscriberState state, CollectionState collection) => collection.ToInfo(FolderTree.SequenceOf(state, collection));
 

@@ -92,7 +92,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
         bool IsAhead(SubscriberState known) => request.Epoch == known.Epoch && MarkOf(request).Sequence > known.Sequence;
     }
 
-    // A person has made each deletion since the loss. A ledger that began again has no such point. Only the first page leaves out earlier ones.
+    // A person has made each deletion since the loss. A ledger that began again has no such point.
     private static long RemovalsAfterLoss(SubscriberState state) => FormerEpochs.FindNewestLoss(state) is > 0 and var loss ? loss : long.MaxValue;
 
     private static LedgerSighting MarkOf(SyncRequest request) => new(request.Epoch!.Value, Math.Max(request.Since, request.AtLeast));

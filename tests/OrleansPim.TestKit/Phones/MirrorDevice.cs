@@ -24,6 +24,9 @@ internal sealed class MirrorDevice(bool usesTokens, bool usesMultiget)
     /// <summary>Selects the collections that it downloads.</summary>
     public Func<Phone, string[]> Collections { get; init; } = phone => [phone.Contacts, phone.Photos];
 
+    /// <summary>The number of changes that it asks for at once when it has a token; <see langword="null"/> for all.</summary>
+    public int? PageSize { get; init; }
+
     /// <summary>Gets the path of each upload or deletion that the server has acknowledged.</summary>
     public Action<string>? Acknowledged { get; init; }
 
@@ -116,7 +119,8 @@ internal sealed class MirrorDevice(bool usesTokens, bool usesMultiget)
     private async Task FollowAsync(Phone phone, string collection)
     {
         var token = _tokens.GetValueOrDefault(collection, "");
-        var answer = await phone.SyncAsync(collection, token);
+        var limit = PageSize is null || token.Length == 0 ? "" : $"<limit><nresults>{PageSize}</nresults></limit>";
+        var answer = await phone.SyncAsync(collection, token, limit);
         if (answer.Code == 403 && token.Length > 0)
         {
             _tokens.Remove(collection);
@@ -126,6 +130,9 @@ internal sealed class MirrorDevice(bool usesTokens, bool usesMultiget)
 
         await ApplyAsync(phone, collection, answer.EnsureSuccess(), isWhole: token.Length == 0);
         _tokens[collection] = answer.SyncToken;
+        var isTruncated = answer.Hrefs.Contains(collection);
+        if (isTruncated)
+            await FollowAsync(phone, collection);
     }
 
     private async Task ListAsync(Phone phone, string folder)

@@ -41,7 +41,7 @@ internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncT
         await writer.WriteAsync(page, limit, async next => WithoutRemovals(await ReadPageAsync(call, collection, next.Token, next.Limit), known));
     }
 
-    // A device whose token cannot be verified may have items that lost entries recreated. The grain leaves the old removals out of the first page only.
+    // A device whose token cannot be verified may have items that lost entries recreated. A silo of 0.6.0 hides old removals only on the first page.
     private static SyncPage WithoutRemovals(SyncPage page, long through) => through == 0 ? page : page with
     {
         Changes = [.. page.Changes.Where(change => change.Info is not null || change.Sequence > through)],

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.IO.Hashing;
 using System.Text;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Wire;
 using OrleansPim.Replication.Stores;
@@ -18,15 +19,16 @@ internal sealed class GivenUpLosses
     private const int MaximumParts = 50_000;
 
     /// <summary>A request that waited longer would give up what was lost after the operator has looked.</summary>
-    private const int MaximumAttempts = 10;
+    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
 
-    // The number of failed checks of each ledger.
-    private readonly ConcurrentDictionary<LedgerId, int> _requested = [];
+    private readonly ConcurrentDictionary<LedgerId, (long At, int FailedChecks)> _requested = [];
+    private readonly ReplicaClock _clock;
     private readonly LossSearch _search;
     private readonly SharedProgress _progress;
 
-    public GivenUpLosses(LossSearch search, SharedProgress progress)
+    public GivenUpLosses(LossSearch search, ReplicaClock clock, SharedProgress progress)
     {
+        _clock = clock;
         _search = search;
         _progress = progress;
         search.IsGivenUp = (id, loss) => FindKeys(id).IsSupersetOf(loss.Needed.Select(HashOf));
@@ -36,24 +38,26 @@ internal sealed class GivenUpLosses
     public void Request(IEnumerable<LedgerId> ids)
     {
         foreach (var id in ids.TakeWhile(_ => _requested.Count < MaximumLedgers))
-            _requested[id] = 0;
+            _requested[id] = (_clock.Timestamp, 0);
     }
 
     /// <summary>Checks some of the requested ledgers, and stores what they lack.</summary>
     public async Task AdvanceAsync(CancellationToken cancellationToken)
     {
+        foreach (var expired in _requested.Where(request => _clock.ElapsedSince(request.Value.At) > LongestWait))
+            _requested.TryRemove(expired);
         if (_requested.IsEmpty)
             return;
-        var waiting = _requested.ToArray().OrderBy(request => request.Value).ThenBy(request => request.Key.Value, StringComparer.Ordinal);
+        var waiting = _requested.ToArray().OrderBy(request => request.Value.FailedChecks).ThenBy(request => request.Key.Value, StringComparer.Ordinal);
         var next = waiting.Take(LossSearch.Rate).ToList();
         var known = await _search.RecheckAsync(next.Select(request => request.Key), cancellationToken);
         await StoreAsync(known.ToDictionary(id => id, FindLost), cancellationToken);
-        foreach (var (id, failures) in next)
+        foreach (var (id, request) in next)
         {
-            if (known.Contains(id) || failures + 1 == MaximumAttempts)
+            if (known.Contains(id))
                 _requested.TryRemove(id, out _);
             else
-                _requested[id] = failures + 1;
+                _requested.TryUpdate(id, request with { FailedChecks = request.FailedChecks + 1 }, request);
         }
     }
 
@@ -68,9 +72,11 @@ internal sealed class GivenUpLosses
 
     private static void Replace(ScrubState state, LedgerId id, List<uint> keys)
     {
-        state.GivenUp.Remove(id.Value);
-        var parts = keys.Count + state.GivenUp.Values.Sum(ledger => ledger.Keys.Count);
-        if (keys.Count > 0 && parts <= MaximumParts && state.GivenUp.Count < MaximumLedgers)
+        var others = state.GivenUp.Where(ledger => ledger.Key != id.Value).ToList();
+        var parts = keys.Count + others.Sum(ledger => ledger.Value.Keys.Count);
+        if (keys.Count == 0)
+            state.GivenUp.Remove(id.Value);
+        else if (parts <= MaximumParts && others.Count < MaximumLedgers)
             state.GivenUp[id.Value] = new GivenUpParts { Keys = { keys } };
     }
 

@@ -25,7 +25,7 @@ internal sealed class SharedLossSearch(LossSearch search, ReplicaClock clock, Sh
     private long _recheckedAt = clock.Timestamp;
 
     /// <summary>The losses that operators have given up.</summary>
-    public GivenUpLosses GivenUp { get; } = new(search, progress);
+    public GivenUpLosses GivenUp { get; } = new(search, clock, progress);
 
     /// <summary>Does the work that is due by now.</summary>
     /// <param name="areAllRegionsUsable">Whether a loss can be proven now.</param>

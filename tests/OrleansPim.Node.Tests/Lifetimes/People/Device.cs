@@ -23,6 +23,7 @@ internal sealed class Device
         {
             Collections = _ => kind == DeviceKind.Uploader ? [] : [.. KindsOf(kind).Select(account.FolderOf)],
             Acknowledged = Acknowledge,
+            PageSize = 2,
         };
     }
 

@@ -61,6 +61,22 @@ public sealed class LossSearchTests
     });
 
     [Fact]
+    public Task Request_to_give_up_that_had_to_wait_does_not_cover_a_later_loss() => GrainScheduler.RunAsync(async () =>
+    {
+        var search = await BeginAsync();
+        var context = NewContext();
+        var shared = new SharedLossSearch(search, context.Clock, new SharedProgress(_world.Settings.Regions, context, cluster: null), new SupervisorOptions());
+        var photo = await AddPhotoAsync("first");
+        shared.GivenUp.Request([LedgerWorld.Id]);
+        _world.Cluster.Time.Advance(TimeSpan.FromHours(1));
+        _world.DeleteEverywhere(photo.Value);
+
+        await shared.GivenUp.AdvanceAsync(CancellationToken.None);
+
+        Assert.False(await shared.RunAsync(CancellationToken.None));
+    });
+
+    [Fact]
     public Task History_that_only_the_past_needs_is_told_apart() => GrainScheduler.RunAsync(async () =>
     {
         var search = await BeginAsync();
