@@ -34,7 +34,7 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
     /// </summary>
     public static readonly TimeSpan LongestRace = TimeSpan.FromSeconds(30);
 
-    /// <summary>The maximum number of outstanding hedged calls of a long call. Each may read a whole history.</summary>
+    /// <summary>Beyond this many outstanding hedged calls, only the loss of a silo adds one to a long call. Each may read a whole history.</summary>
     public const int MaximumLongExtras = 3;
 
     private int _extras;
@@ -44,7 +44,7 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
 
     private TimeSpan FirstWait => IsForLongCalls ? Timeout.InfiniteTimeSpan : patience;
 
-    private int ExtrasLimit => IsForLongCalls ? MaximumLongExtras : MaximumExtras;
+    private int TimedExtras => IsForLongCalls ? MaximumLongExtras : MaximumExtras;
 
     /// <summary>Makes the call.</summary>
     /// <param name="state">Handed to <paramref name="call"/>.</param>
@@ -80,7 +80,7 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
         while (true)
         {
             var loss = losses.Next;
-            if (running.Count <= ExtrasLimit && TryEnter())
+            if (running.Count <= MaximumExtras && TryEnter())
             {
                 running.Add(JoinAsync(state, call, cancellationToken));
                 isAlone = false;
@@ -90,8 +90,9 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
             while (true)
             {
                 var next = Task.WhenAny(running);
-                var mayHedge = running.Count <= ExtrasLimit;
-                if (mayHedge && await IsSilentAsync(next, limit, loss).ConfigureAwait(false))
+                var mayHedge = running.Count <= MaximumExtras;
+                var wait = running.Count <= TimedExtras ? limit : Timeout.InfiniteTimeSpan;
+                if (mayHedge && await IsSilentAsync(next, wait, loss).ConfigureAwait(false))
                     break;
                 var done = await next.ConfigureAwait(false);
                 if (running.Count == 1 || IsAnswer(done) || time.GetElapsedTime(start) >= LongestRace)

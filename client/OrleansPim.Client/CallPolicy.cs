@@ -80,6 +80,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     {
         Binding?.Enter();
         await RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
+        losses.Calls.Note();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, losses.Next);
         Task<TResult>? answer = null;
         try
@@ -142,6 +143,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     {
         Binding?.Enter();
         await RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
+        losses.Calls.Note();
         var start = time.GetTimestamp();
         var heard = start;
         var delay = _options.RetryDelay;

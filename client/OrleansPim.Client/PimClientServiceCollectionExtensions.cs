@@ -12,6 +12,7 @@ public static class PimClientServiceCollectionExtensions
     /// Registers <see cref="PimClient"/>, also as <see cref="IPimClient"/>, and <see cref="PimOperatorClient"/>. They use the <see cref="IGrainFactory"/> of
     /// the Orleans client or silo in the same container. An application without either calls <c>AddOrleansPim</c> instead.
     /// </summary>
+    /// <remarks>Call it after the Orleans client is added. That client then stops sending calls through a hung silo within a second.</remarks>
     /// <param name="services">The service collection.</param>
     /// <param name="configure">Configures the options, which are validated at startup.</param>
     public static IServiceCollection AddOrleansPimClient(this IServiceCollection services, Action<PimClientOptions>? configure = null)
@@ -29,6 +30,7 @@ public static class PimClientServiceCollectionExtensions
         services.TryAddSingleton<RequestIdSource>();
         services.TryAddSingleton<SiloLosses>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IClusterConnectionStatusObserver, SiloLosses>(provider => provider.GetRequiredService<SiloLosses>()));
+        AnsweringSilos.AddTo(services);
         services.TryAddSingleton<CallPolicy>();
         services.TryAddSingleton<PimClient>();
         services.TryAddSingleton<PimOperatorClient>();

@@ -42,7 +42,7 @@ public static class PimHostApplicationBuilderExtensions
         foreach (var hosted in services.Where(service => service.ServiceType == typeof(IHostedService) && !existing.Contains(service)).ToList())
         {
             services.Remove(hosted);
-            services.AddKeyedSingleton<IHostedService>(SiloConnection.ServiceKey, (provider, _) => Create(hosted, provider));
+            services.AddKeyedSingleton<IHostedService>(SiloConnection.ServiceKey, (provider, _) => hosted.Create<IHostedService>(provider));
         }
 
         services.AddSingleton<SiloConnection>().AddHostedService(provider => provider.GetRequiredService<SiloConnection>());
@@ -68,8 +68,4 @@ public static class PimHostApplicationBuilderExtensions
         client.Services.AddSingleton<IGatewayListProvider>(_ => new ConfiguredSilos(section.GetSection("Silos")));
         client.Services.AddSingleton<IClientConnectionRetryFilter>(provider => provider.GetRequiredService<SiloConnection>());
     }
-
-    private static IHostedService Create(ServiceDescriptor service, IServiceProvider provider) => (IHostedService)(
-        service.ImplementationInstance ?? service.ImplementationFactory?.Invoke(provider)
-        ?? ActivatorUtilities.CreateInstance(provider, service.ImplementationType!));
 }

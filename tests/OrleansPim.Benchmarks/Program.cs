@@ -67,7 +67,14 @@ if (args is ["commit", "--store", "azurite" or "s3"])
     return 0;
 }
 
-// And a third one: beside another build.
+// The second half of peers can run alone.
+if (args is ["peers", "--failover"])
+{
+    await FailoverComparison.RunAsync(CancellationToken.None);
+    return 0;
+}
+
+// The commit benchmark can also run beside another build.
 if (args is ["commit", "--beside", var folder])
 {
     await BuildComparison.RunAsync(folder, CancellationToken.None);

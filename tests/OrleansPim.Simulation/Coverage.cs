@@ -12,7 +12,7 @@ internal sealed class Coverage
         .. CrowdedPaths.All, "subscriber: loaded from a packed snapshot", "subscriber: summary checked", "garbage: deleted", "garbage: deletions land late",
         "busy gc: collected and truncated", "busy gc: collected and truncated after a clock jump", "encrypted from the start",
         Background.LateDeleteScenario.UnlistedDelete, .. Encryption.EncryptionScenario.RequiredStates, .. Invitations.InvitationScenario.RequiredStates,
-        Background.EarlyRetryScenario.FailedTogether, Homes.HeadKeeping.Confirmed,
+        Background.EarlyRetryScenario.FailedTogether, Homes.HeadKeeping.Confirmed, Homes.LeaseScenario.AnsweredFromMemory,
     ];
 
     private readonly long[] _faults = new long[Enum.GetValues<FaultKind>().Length];

@@ -39,6 +39,7 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// From <see cref="Homes.BallotScenario.FirstSeed"/> on, writers continue under resting ballots.
     /// From <see cref="Homes.TermScenario.FirstSeed"/> on, they end terms.
     /// From <see cref="Homes.HeadKeeping.FirstSeed"/> on, silos keep heads under all faults.
+    /// From <see cref="Homes.LeaseScenario.FirstSeed"/> on, silos answer from memory under leases.
     /// From <see cref="RotationScenario.FirstSeed"/> on, an operator rotates the key by command.
     /// From <see cref="Survivors.SurvivorScenario.FirstSeed"/> on, a forced recovery continues from the vault.
     /// </remarks>
@@ -58,6 +59,8 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
             return Run(seed, new Invitations.InvitationScenario(seed, isTraced, limits));
         if (seed >= CrowdedScenario.FirstSeed)
             return Run(seed, new CrowdedScenario(seed, isTraced, limits));
+        if (seed >= Homes.LeaseScenario.FirstSeed)
+            return Run(seed, new Homes.LeaseScenario(seed, isTraced));
         if (seed >= Homes.HeadKeeping.FirstSeed)
             return RunSubscribers(seed, isTraced, limits);
         if (seed >= Homes.TermScenario.FirstSeed)

@@ -19,7 +19,7 @@ internal static class SeedSelection
         (LateDeleteScenario.FirstSeed, 500), (Encryption.RingLossScenario.FirstSeed, 500), (Invitations.InvitationScenario.FirstSeed, 125),
         (EarlyRetryScenario.FirstSeed, 500), (Subscribers.SubscriberScenario.FirstSeedWithResyncs, 100), (Encryption.RotationScenario.FirstSeed, 250),
         (Homes.BallotScenario.FirstSeed, 100), (Homes.TermScenario.FirstSeed, 50), (Homes.HeadKeeping.FirstSeed, 20),
-        (Survivors.SurvivorScenario.FirstSeed, 125),
+        (Survivors.SurvivorScenario.FirstSeed, 125), (Homes.LeaseScenario.FirstSeed, 100),
     ];
 
     /// <summary>A range that starts among the added runs plays only that kind.</summary>

@@ -64,7 +64,8 @@ internal static class DrillTables
 
     private static string Figures(DrillFigures? figures) => figures is null ? string.Empty : string.Create(
         CultureInfo.InvariantCulture,
-        $" {figures.Requests} requests, {figures.Acknowledged} acknowledged, {figures.Unknown} unknown, {figures.Lost} lost, recovery "
+        $" {figures.Requests} requests, {figures.Acknowledged} acknowledged, {figures.Unknown} unknown, {figures.Lost} lost, "
+        + $"{figures.Failed} failed, longest wait {figures.LongestWaitSeconds} s, recovery "
         + $"{figures.ServedAgainSeconds ?? figures.RecoverySeconds} s, repair {figures.RepairSeconds} s, by protocol: "
         + $"{string.Join(", ", figures.AcknowledgedByDoor.Select(door => $"{door.Key} {door.Value}"))}, alerts fired: "
         + $"{(figures.AlertsFired.Count == 0 ? "none" : string.Join(", ", Alerts(figures)))}.");

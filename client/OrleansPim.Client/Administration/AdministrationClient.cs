@@ -502,6 +502,13 @@ public sealed class AdministrationClient
     /// <summary>Resets the node's clock.</summary>
     public Task HealClockAsync(CancellationToken cancellationToken) => TellAsync(HttpMethod.Delete, "admin/clock", body: null, cancellationToken);
 
+    /// <summary>Cuts the silo off from the other silos.</summary>
+    internal Task PartitionAsync(int seconds, CancellationToken cancellationToken) =>
+        TellAsync(HttpMethod.Put, $"admin/partition?seconds={seconds}", body: null, cancellationToken);
+
+    /// <summary>Ends the silo's partition, if it has one.</summary>
+    internal Task HealPartitionAsync(CancellationToken cancellationToken) => TellAsync(HttpMethod.Delete, "admin/partition", body: null, cancellationToken);
+
     /// <summary>Announces the start of a drill. Refused while another drill is running.</summary>
     public Task BeginDrillAsync(DrillAnnouncement drill, CancellationToken cancellationToken) =>
         TellAsync(HttpMethod.Put, "admin/drill", drill, cancellationToken);

@@ -72,5 +72,5 @@ internal sealed record DrillInjection(
     };
 
     /// <summary>Whether it needs the processes of a cluster.</summary>
-    public bool NeedsProcesses => Fault is "kill" or "hang" or "rival" or "upgrade" or "rollout";
+    public bool NeedsProcesses => Fault is "kill" or "hang" or "partition" or "rival" or "upgrade" or "rollout";
 }

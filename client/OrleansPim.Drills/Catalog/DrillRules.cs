@@ -18,11 +18,11 @@ internal static class DrillRules
     private static readonly string[] Faults =
     [
         "latency", "blackhole", "errors", "full", "fsync", "denied", "corruption", "forgery", "wipe", "rollback", "loss", "kill", "hang", "clock", "rival",
-        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload", "neighbour", "provider", "rollout",
+        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload", "neighbour", "provider", "rollout", "partition",
     ];
 
     /// <summary>The faults that only last, while the others have steps of their own or end with a repair.</summary>
-    private static readonly string[] LastingFaults = ["blackhole", "errors", "full", "fsync", "denied", "kill", "hang"];
+    private static readonly string[] LastingFaults = ["blackhole", "errors", "full", "fsync", "denied", "kill", "hang", "partition"];
 
     private static readonly string[] Defects = ["good", "overwrite", "delete", "fail", "rare", "slow"];
 

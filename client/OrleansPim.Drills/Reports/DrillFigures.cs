@@ -37,4 +37,11 @@ internal sealed record DrillFigures(
     int Replayed,
     IReadOnlyDictionary<string, int> AcknowledgedByDoor,
     IReadOnlyList<string> AlertsFired,
-    MonitoringFigures? Monitoring = null);
+    MonitoringFigures? Monitoring = null)
+{
+    /// <summary>The duration of the slowest request that ended after the injection, in seconds.</summary>
+    public double? LongestWaitSeconds { get; init; }
+
+    /// <summary>The requests that ended after the injection with a 5xx or without a response.</summary>
+    public int? Failed { get; init; }
+}

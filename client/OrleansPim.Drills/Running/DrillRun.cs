@@ -299,6 +299,7 @@ internal sealed class DrillRun
         var (first, last) = (_faults[0].From, _faults[^1].To);
         var failures = requests.Where(request => !request.IsAnswered && request.End > last).ToList();
         var injected = _marks.Find(mark => mark.Name == "injected")!.At;
+        var disturbed = requests.Where(request => request.End > first).ToList();
         return new DrillFigures(
             verdict.Requests,
             verdict.Acknowledged,
@@ -319,7 +320,11 @@ internal sealed class DrillRun
             verdict.Replayed,
             requests.Where(request => request.IsAcknowledged).CountBy(request => request.Door).OrderBy(door => door.Key, StringComparer.Ordinal).ToDictionary(),
             [.. (monitoring?.Fired ?? []).Select(alert => alert.Name).Order(StringComparer.Ordinal)],
-            monitoring);
+            monitoring)
+        {
+            LongestWaitSeconds = disturbed.Max(request => (double?)Math.Round(request.Milliseconds / 1000, 2)),
+            Failed = disturbed.Count(request => !request.IsAnswered),
+        };
     }
 
     private void Mark(string name) => _marks.Add(new DrillMark(Math.Round(Now / 1000, 1), name));

@@ -60,6 +60,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
         {
             "kill" => (_, _, _) => new KillInjection(silo.Name, processes, back),
             "hang" => (workload, _, _) => new HangInjection(Injection, silo.Name, workload.Subscribers, target.Silos, processes, back, time),
+            "partition" => (_, _, _) => new PartitionInjection(Injection, silo, back),
             "rival" => (workload, _, _) => new RivalInjection(processes, workload),
             "rollout" => Rollout(regions[0], back),
             _ => Upgrade(processes, back, report),

@@ -65,6 +65,7 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
             return;
         }
 
+        await RequestBudget.Of(http).AdmitStrangerAsync();
         await SendAsync(http, secret, linked, since, version);
     }
 

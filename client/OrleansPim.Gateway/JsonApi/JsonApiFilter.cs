@@ -38,7 +38,7 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCre
             await FreshRead.EnsureAsync(http.Request, call.Subscriber, call.Cancellation);
             call.Attach();
             http.GetEndpoint()!.Metadata.GetRequiredMetadata<KnownParameters>().Check(http.Request.Query);
-            RequestBudget.Of(http).SignIn(device.Subscriber);
+            await RequestBudget.Of(http).AdmitAsync(device.Subscriber);
             return await next(context);
         }
         catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http) || exception is RefusedException)

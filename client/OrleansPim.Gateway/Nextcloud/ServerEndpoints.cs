@@ -97,7 +97,7 @@ internal sealed class ServerEndpoints(
         {
             var device = await authenticator.AuthenticateAsync(http)
                 ?? throw new HttpRefusal(StatusCodes.Status401Unauthorized, "Authentication is required. Sign in with your user name and an app password.");
-            RequestBudget.Of(http).SignIn(device.Subscriber);
+            await RequestBudget.Of(http).AdmitAsync(device.Subscriber);
             await SendDataAsync(http, await answer(credentials.Bind(http, device.ToCredential()), device, http.RequestAborted));
         }
         catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http))

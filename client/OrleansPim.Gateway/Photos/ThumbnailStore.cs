@@ -7,14 +7,14 @@ using OrleansPim.Gateway.Requests.Limits;
 namespace OrleansPim.Gateway.Photos;
 
 /// <summary>Creates thumbnails on demand and caches them in memory. They are never persisted.</summary>
-/// <remarks>Thread-safe. Subscribers take turns at a few decoders, each of which holds one photo in memory.</remarks>
+/// <remarks>Thread-safe. There are only a few decoders, because each holds one photo in memory.</remarks>
 internal sealed class ThumbnailStore(IOptions<GatewayOptions> options, GatewayLimits limits, HeicDecoder? heic = null) : IDisposable
 {
     /// <summary>A refusal is cached because it may have cost a full decode, but only briefly, because the failure may be transient.</summary>
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromMinutes(10);
 
     private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = CacheBudget.Of(options.Value).Thumbnails });
-    private readonly FairTurns _turns = new(ThumbnailLimits.Decoders(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Environment.ProcessorCount));
+    private readonly CpuWorkers _decoders = new(ThumbnailLimits.Decoders(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Environment.ProcessorCount));
 
     /// <summary>The thumbnail of a photo.</summary>
     /// <param name="subscriber">The photo's owner. Each subscriber has separate cache entries, so response times reveal no other account's photos.</param>
@@ -30,18 +30,13 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options, GatewayLi
         if (photo.Info.Length > ThumbnailLimits.PhotoBytes)
             throw Refuse("The photo is too large for a thumbnail.");
         using var place = limits.Thumbnails.Reserve(LimitHolder.Of(subscriber.Id), 1);
-        return await _turns.RunAsync(
-            subscriber.Id, async () => Recall(key) ?? await MakeAsync(subscriber, photo, size, key, cancellationToken), cancellationToken);
+        return await _decoders.RunAsync(async () => Recall(key) ?? await MakeAsync(subscriber, photo, size, key, cancellationToken), cancellationToken);
     }
 
     /// <summary>The thumbnail of an item's version, if it is in memory.</summary>
     public Thumbnail? Find(SubscriberId subscriber, ETag version, int size) => _cache.Get((subscriber, version, size)) as Thumbnail;
 
-    public void Dispose()
-    {
-        _cache.Dispose();
-        _turns.Dispose();
-    }
+    public void Dispose() => _cache.Dispose();
 
     private async Task<Thumbnail> MakeAsync(SubscriberClient subscriber, Item photo, int size, object key, CancellationToken cancellationToken)
     {
@@ -49,8 +44,8 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options, GatewayLi
         try
         {
             var thumbnail = heic is not null && MediaFormat.IsHeif(MediaFormat.Of(bytes))
-                ? await heic.MakeAsync(bytes, size, cancellationToken)
-                : await FairTurns.ComputeAsync(() => ThumbnailMaker.Make(bytes, size));
+                ? await DecodeAsync(heic, bytes, size, cancellationToken)
+                : await CpuWorkers.ComputeAsync(() => ThumbnailMaker.Make(bytes, size));
             using var entry = _cache.CreateEntry(key);
             entry.Size = thumbnail.Body.Length + CacheBudget.EntryOverhead;
             entry.Value = thumbnail;
@@ -60,6 +55,20 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options, GatewayLi
         {
             var entry = new MemoryCacheEntryOptions { Size = 2 * CacheBudget.EntryOverhead, AbsoluteExpirationRelativeToNow = RefusalLifetime };
             throw Refuse(_cache.Set(key, refusal.Message, entry));
+        }
+    }
+
+    // The decoder is a child process, whose time the request's meter does not see.
+    private static async Task<Thumbnail> DecodeAsync(HeicDecoder decoder, byte[] photo, int size, CancellationToken cancellationToken)
+    {
+        var start = TimeProvider.System.GetTimestamp();
+        try
+        {
+            return await decoder.MakeAsync(photo, size, cancellationToken);
+        }
+        finally
+        {
+            CpuUse.Current?.Add(TimeProvider.System.GetElapsedTime(start));
         }
     }
 

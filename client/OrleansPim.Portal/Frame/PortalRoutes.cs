@@ -58,9 +58,15 @@ internal sealed class PortalRoutes(
     /// <remarks>The form relies on no cookie, so its origin is not checked. Without a referrer, browsers may hide that origin.</remarks>
     public void MapSecret(string pattern, Func<Guest, Task<IResult>> answer)
     {
-        var serve = Serve(answer, checksOrigin: false);
+        var serve = Serve(AdmitAsync, checksOrigin: false);
         endpoints.MapMethods(pattern, [HttpMethods.Get, HttpMethods.Head], ServeAsync).ExcludeFromDescription();
         endpoints.MapPost(pattern, ServeAsync).WithMetadata(OpenForm).ExcludeFromDescription();
+
+        async Task<IResult> AdmitAsync(Guest guest)
+        {
+            await RequestBudget.Of(guest.Http).AdmitStrangerAsync();
+            return await answer(guest);
+        }
 
         Task ServeAsync(HttpContext http)
         {
@@ -85,7 +91,7 @@ internal sealed class PortalRoutes(
         if (visit.Info.Suspension is not null)
             throw AccountSuspension.Refusal();
         traffic.Admit(visit.Subscriber.Id, visit.DeviceInfo.Id, RequestPurpose.IsForPhotos(visit.Http.Request));
-        RequestBudget.Of(visit.Http).SignIn(visit.Subscriber.Id);
+        await RequestBudget.Of(visit.Http).AdmitAsync(visit.Subscriber.Id, isPortal: true);
         await visit.FindSharedAsync(client.SharesOf(visit.Subscriber).AfterCheck());
         visit.Outside = await feeds.FindAsync(visit);
         return await answer(visit);

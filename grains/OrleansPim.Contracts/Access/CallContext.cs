@@ -22,7 +22,7 @@ public sealed record CallContext
     /// <exception cref="InvalidException">The credential is malformed (<see cref="InvalidReason.Argument"/>).</exception>
     public static CallContext Current => new()
     {
-        Credential = RequestContext.Get(CredentialKey) is { } credential ? ReadCredential(credential as string) : null,
+        Credential = CurrentCredential,
         IsBound = RequestContext.Get(BoundKey) is true,
         IsForPerson = RequestContext.Get(PersonKey) is true,
         WasJustChecked = RequestContext.Get(CheckedKey) is true,
@@ -74,7 +74,9 @@ public sealed record CallContext
     /// <summary>Gets a value indicating whether <see cref="ISubscriberGrain.DeleteAccountAsync"/> may only complete an interrupted deletion.</summary>
     public bool OnlyCompletesDeletion { get; init; }
 
-    private static CallPurpose CurrentPurpose => RequestContext.Get(PurposeKey) is int purpose ? (CallPurpose)purpose : CallPurpose.Read;
+    internal static CallerCredential? CurrentCredential => RequestContext.Get(CredentialKey) is { } credential ? ReadCredential(credential as string) : null;
+
+    internal static CallPurpose CurrentPurpose => RequestContext.Get(PurposeKey) is int purpose ? (CallPurpose)purpose : CallPurpose.Read;
 
     /// <summary>Raises the purpose of all later calls of the calling <see langword="async"/> method, until that method returns.</summary>
     public static void RaisePurpose(CallPurpose purpose)

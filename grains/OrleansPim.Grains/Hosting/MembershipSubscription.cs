@@ -7,10 +7,19 @@ namespace OrleansPim.Grains.Hosting;
 internal sealed class MembershipSubscription(ISiloStatusOracle silos, ILocalSiloDetails self, MembershipWatch watch)
     : ILifecycleParticipant<ISiloLifecycle>, ISiloStatusListener
 {
+    // The silos that are stopping in order. Orleans sends one notification at a time.
+    private readonly HashSet<SiloAddress> _leaving = [];
+
     /// <inheritdoc/>
     public void SiloStatusChangeNotification(SiloAddress updatedSilo, SiloStatus status)
     {
-        if (!updatedSilo.Equals(self.SiloAddress))
+        if (status is SiloStatus.ShuttingDown or SiloStatus.Stopping)
+            _leaving.Add(updatedSilo);
+        var isEvicted = status == SiloStatus.Dead && !_leaving.Remove(updatedSilo);
+
+        // A joining silo may serve before this one hears that it is active, and an evicted one until it reads the table.
+        var isCovered = watch.HasLeases && status != SiloStatus.Joining && !isEvicted;
+        if (!isCovered && !updatedSilo.Equals(self.SiloAddress))
             watch.Notice();
     }
 

@@ -69,6 +69,7 @@ public static class PimGrainsServiceCollectionExtensions
         services.AddMetrics();
         services.TryAddSingleton<GrainInstruments>();
         services.TryAddSingleton<SiloCapacity>();
+        services.TryAddSingleton(_ => CpuShares.OfProcess());
         services.TryAddSingleton<SiloShard>();
         services.AddHostedService<InstrumentStart>();
         return services;

@@ -92,10 +92,13 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         && subscriber.Holds.Check(state, marks) is null ? kept.Value : null;
 
     /// <summary>Returns the silo's kept head, if it is fresh enough for a read (rule T2).</summary>
-    public ValueTask<ConfirmedHead?> FindKeptAsync(ReadConsistency consistency) =>
-        consistency is ReadConsistency.Bounded && !silos.IsSettling && subscriber.Settings.Keeper is { } keeper
-            ? keeper.FindAsync(subscriber.Blobs.Keys.Id, SubscriberLedger.MaximumStaleness)
-            : default;
+    public ValueTask<ConfirmedHead?> FindKeptAsync(ReadConsistency consistency)
+    {
+        if (consistency != ReadConsistency.Bounded || subscriber.Settings.Keeper is not { } keeper)
+            return default;
+        var maximumAge = silos.FindMaximumAge(subscriber.Id);
+        return maximumAge > TimeSpan.Zero ? keeper.FindAsync(subscriber.Blobs.Keys.Id, maximumAge) : default;
+    }
 
     /// <summary>Discards the result of a running read, because an opening begins. The previous summary still answers while it is fresh.</summary>
     public void IgnoreReadInProgress() => _lastNumber++;
@@ -107,9 +110,9 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         IgnoreReadInProgress();
     }
 
-    private bool IsFresh(Summary summary, ReadConsistency consistency) => summary.State is not null
-        && consistency == ReadConsistency.Bounded && !silos.IsSettling
-        && subscriber.Settings.Time.GetElapsedTime(summary.ReadAt) < SubscriberLedger.MaximumStaleness;
+    // The age is measured last, so a pause of the process only makes the summary look older.
+    private bool IsFresh(Summary summary, ReadConsistency consistency) => summary.State is not null && consistency == ReadConsistency.Bounded
+        && silos.FindMaximumAge(subscriber.Id) > subscriber.Settings.Time.GetElapsedTime(summary.ReadAt);
 
     private async Task ReadAsync(long number, OpenPriority priority)
     {

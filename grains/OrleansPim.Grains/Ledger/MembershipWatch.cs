@@ -1,12 +1,15 @@
 namespace OrleansPim.Grains.Ledger;
 
-/// <summary>Tracks whether another silo joined or left recently. Until all silos know of the change, two of them may serve one subscriber.</summary>
-/// <param name="time">The clock.</param>
+/// <summary>Decides how old a silo's memory of a subscriber may be, given that another silo of the cluster may have served that subscriber.</summary>
 /// <remarks>
-/// Writes do not depend on this class, because the register fences them (rule B5). But a bounded read from one silo's memory could miss a change that the
-/// other silo has just acknowledged. So while the membership settles, a quorum confirms every read. Thread-safe.
+/// Commits do not depend on this class, because the register fences them (rule B5). But a bounded read from one silo's memory could miss a change that
+/// another silo has just acknowledged. Leases prevent that among the members (rules H1 and H2). A silo that joins or was evicted has granted none, so while
+/// the membership <i>settles</i> after such a change, a quorum confirms every read. Thread-safe.
 /// </remarks>
-internal sealed class MembershipWatch(TimeProvider time)
+/// <param name="time">The clock.</param>
+/// <param name="held">The silo's leases; <see langword="null"/> on a single node, and in a host that leaves placement to Orleans.</param>
+/// <param name="granted">The leases that it has granted; <see langword="null"/> likewise.</param>
+internal sealed class MembershipWatch(TimeProvider time, HeldLeases? held = null, GrantedLeases? granted = null)
 {
     /// <summary>How long the membership settles after a change: twice the default interval at which each silo reads the membership table.</summary>
     public static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(10);
@@ -16,12 +19,27 @@ internal sealed class MembershipWatch(TimeProvider time)
     // Every read checks this field, so it has no lock.
     private long _changedAt = Never;
 
-    /// <summary>Whether another silo's status changed within <see cref="SettlingTime"/>.</summary>
+    /// <summary>Whether the silos of the cluster grant each other leases.</summary>
+    public bool HasLeases => held is not null;
+
+    /// <summary>Whether <see cref="Notice"/> was called within <see cref="SettlingTime"/>.</summary>
     public bool IsSettling => Volatile.Read(ref _changedAt) is var changedAt and not Never && time.GetElapsedTime(changedAt) < SettlingTime;
 
-    /// <summary>The timestamp of the last change; <see cref="long.MinValue"/> if there was none.</summary>
-    public long ChangedAt => Volatile.Read(ref _changedAt);
+    /// <summary>The newest timestamp at which subscribers may have changed silos; <see cref="long.MinValue"/> if there was none.</summary>
+    public long ChangedAt => Math.Max(Volatile.Read(ref _changedAt), held?.ChangedAt ?? Never);
 
-    /// <summary>Records that another silo's status has changed.</summary>
+    /// <summary>Records a change of the membership that no lease covers.</summary>
     public void Notice() => Volatile.Write(ref _changedAt, time.GetTimestamp());
+
+    /// <summary>Returns the age below which a confirmed state may answer a bounded read; zero if the read needs a confirmation of its own.</summary>
+    public TimeSpan FindMaximumAge(SubscriberId subscriber)
+    {
+        var age = held?.MeasureRun(subscriber) ?? TimeSpan.MaxValue;
+        if (IsSettling)
+            return TimeSpan.Zero;
+        return age < SubscriberLedger.MaximumStaleness ? age : SubscriberLedger.MaximumStaleness;
+    }
+
+    /// <inheritdoc cref="GrantedLeases.OutlastAsync"/>
+    public ValueTask OutlastLeaseAsync(SubscriberId subscriber) => granted?.OutlastAsync(subscriber) ?? default;
 }

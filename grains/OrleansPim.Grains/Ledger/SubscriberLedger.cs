@@ -322,10 +322,10 @@ internal sealed class SubscriberLedger : IAsyncDisposable
 
     // Proof of rule L1. ledger.Age counts from the start of the last exchange in which a quorum confirmed the state. So the state includes every commit
     // that was acknowledged earlier than Age ago. The method returns a ledger in four cases:
-    // 1. The read is bounded, and Age is below MaximumStaleness. This case is off while the membership settles.
+    // 1. The read is bounded, and Age is below MaximumStaleness and below the age of the silo's leases (rule H1).
     // 2. The last exchange began after this call. Without this case, a busy writer in another cluster could fence the read forever.
     // 3. A quorum confirms the state now.
-    // 4. The read is bounded, and the state is that of a kept head whose term was confirmed less than MaximumStaleness ago (rule T2).
+    // 4. The read is bounded, and the state is that of a kept head whose term was confirmed that recently (rule T2).
     // If the confirmation is fenced (rule B5), the ledger is opened again, and case 2 returns it unless an older one was adopted meanwhile.
     private async ValueTask<Ledger<SubscriberState>?> TryOpenUncheckedAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
     {
@@ -338,7 +338,8 @@ internal sealed class SubscriberLedger : IAsyncDisposable
                 : Loader.TryGetAsync(OpenPriority.Read, loadsBodies: false, cancellationToken);
             if (await opening is not { } ledger)
                 return null;
-            if (consistency == ReadConsistency.Bounded && !_silos.IsSettling && ledger.Age < MaximumStaleness)
+            var maximumAge = consistency == ReadConsistency.Bounded ? _silos.FindMaximumAge(Id) : TimeSpan.Zero;
+            if (ledger.Age < maximumAge)
                 return ledger;
 
             // Age is evaluated last, so a pause of the process between the two clock readings only makes the state look older.

@@ -24,7 +24,7 @@ namespace OrleansPim.Grains.Subscribers;
 
 /// <summary>The grain of one subscriber. It connects the features to one ledger, forwards each call to its feature, and manages the activation.</summary>
 /// <remarks>
-/// Orleans' single activation makes the grain fast; the ledger makes it safe. The silos of a cluster replace the director of the placement strategy, so that
+/// A single activation makes the grain fast; the ledger makes it safe. The silos of a cluster replace the directory and the placement director, so that
 /// a subscriber returns to the silo that has its resting ballot. Do not rename or move the class: Orleans derives the grain type from its name, and its
 /// full name is the logger category that operators configure.
 /// </remarks>
@@ -57,6 +57,8 @@ internal sealed partial class SubscriberGrain
     private readonly SyncAnswers _syncs;
     private readonly ChangeWait _wait;
     private readonly PushHints? _hints;
+    private readonly MembershipWatch _silos;
+    private readonly CpuShares? _cpu;
     private int _calls;
 
     /// <summary>Creates the grain in a silo. The first call that needs the ledger opens it.</summary>
@@ -68,6 +70,7 @@ internal sealed partial class SubscriberGrain
         _wait = new ChangeWait(_ledger, context.ActivationServices.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None);
         _hints = PushHints.Attach(_ledger.Id, _changes, context.ActivationServices);
         (SchedulingOutlet, OutboxShard) = (context.ActivationServices.GetService<ISchedulingOutlet>(), context.ActivationServices.GetService<SiloShard>());
+        _cpu = context.ActivationServices.GetService<CpuShares>();
         FindSubscriber = other => GrainFactory.GetGrain<ISubscriberGrain>(other.Value);
     }
 
@@ -76,6 +79,7 @@ internal sealed partial class SubscriberGrain
         SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos, SiloCapacity? capacity = null,
         HoldRegister? holds = null)
     {
+        _silos = silos;
         _ledger = new SubscriberLedger(id, settings, instruments, witness, silos);
         _changes = new SubscriberChanges(_ledger);
         _provisioning = new Provisioning(_ledger, _changes);
@@ -133,6 +137,9 @@ internal sealed partial class SubscriberGrain
     /// <inheritdoc/>
     public async Task Invoke(IIncomingGrainCallContext context)
     {
+        using var cpu = _cpu?.Begin();
+        if (cpu is not null)
+            await _cpu!.PaceAsync(cpu, context);
         ReadAuthorization.BeginCall();
         var wasHeld = _ledger.Hold is not null;
         _calls++;
@@ -151,6 +158,7 @@ internal sealed partial class SubscriberGrain
             // The caller learns of a hold only after it is stored, so no later request is served because this silo has died.
             if (_ledger is { Hold: not null, StoredHolds: { } holds })
                 await holds.SaveAsync();
+            await _silos.OutlastLeaseAsync(_ledger.Id);
             _calls--;
             _ledger.Residency?.Touch();
 
@@ -180,7 +188,7 @@ internal sealed partial class SubscriberGrain
     /// <summary>Moves the activation to the silo that placement chooses now. Unless the move is urgent, a busy or held subscriber stays.</summary>
     internal void Move(bool isUrgent)
     {
-        if (!isUrgent && (_calls > 0 || _ledger.Hold is not null || !Deliveries.IsCompleted))
+        if (!isUrgent && (_calls > _wait.Waiting || _ledger.Hold is not null || !Deliveries.IsCompleted))
             return;
         _wait.Close();
         MigrateOnIdle();
@@ -190,18 +198,6 @@ internal sealed partial class SubscriberGrain
     public Task PauseAsync(TimeSpan duration, CancellationToken cancellationToken)
     {
         _ledger.Loader.Current?.Pause(duration);
-        return Task.CompletedTask;
-    }
-
-    /// <summary>Leaves a silo that must not host the subscriber, before the first call runs.</summary>
-    /// <remarks>
-    /// Placement alone cannot keep a subscriber from a silo: a caller with a cached address skips it, and the addressed silo then activates the grain.
-    /// Orleans forwards the waiting calls of an activation that migrates, so the caller sees no error.
-    /// </remarks>
-    public override Task OnActivateAsync(CancellationToken cancellationToken)
-    {
-        if (GrainContext.ActivationServices.GetServices<IHostingRule>().Any(rule => rule.Refuses(GrainContext.GrainId.Key.ToString()!)))
-            MigrateOnIdle();
         return Task.CompletedTask;
     }
 

@@ -30,6 +30,8 @@ internal static class FaultEndpoints
         routes.MapPost("/faults/deactivation/{id}", DeactivateAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapPut("/clock", ShiftClockAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapDelete("/clock", HealClockAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPut("/partition", PartitionAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapDelete("/partition", HealPartitionAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapPut("/drill", BeginDrillAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapDelete("/drill/{name}", EndDrillAsync).NeedsToAct(OperatorRole.Operator);
     }
@@ -69,6 +71,24 @@ internal static class FaultEndpoints
             if (!clock.IsAllowed)
                 return NotAllowed();
             clock.Heal();
+            return TypedResults.NoContent();
+        });
+
+    private static Task<IResult> PartitionAsync(int seconds, FaultInjector injector, PartitionFault partition, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind("cut this silo off from the other silos"), () =>
+        {
+            if (!injector.IsAllowed)
+                return NotAllowed();
+            partition.Inject(TimeSpan.FromSeconds(seconds));
+            return TypedResults.NoContent();
+        });
+
+    private static Task<IResult> HealPartitionAsync(FaultInjector injector, PartitionFault partition, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind("reconnect this silo to the other silos"), () =>
+        {
+            if (!injector.IsAllowed)
+                return NotAllowed();
+            partition.Heal();
             return TypedResults.NoContent();
         });
 

@@ -22,9 +22,11 @@ internal static class FaultServiceCollectionExtensions
         services.AddHostedService(node => node.GetRequiredService<FaultInjector>());
         services.AddSingleton<ClockFault>();
         services.AddHostedService(node => node.GetRequiredService<ClockFault>());
+        services.AddSingleton<PartitionFault>();
         services.AddSingleton<DrillNotice>();
     }
 
     /// <summary>Passes on the services that the admin API needs.</summary>
-    public static void ShareFaults(this SharedServices shared) => shared.Share<FaultInjector>().Share<ClockFault>().Share<DrillNotice>();
+    public static void ShareFaults(this SharedServices shared) =>
+        shared.Share<FaultInjector>().Share<ClockFault>().Share<PartitionFault>().Share<DrillNotice>();
 }

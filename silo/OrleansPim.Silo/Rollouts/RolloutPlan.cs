@@ -12,13 +12,13 @@ internal sealed class RolloutPlan
     private readonly HashSet<SiloAddress> _new;
     private readonly HashSet<SiloAddress> _old;
     private readonly Cohort _hosted;
-    private readonly Cohort _admitted;
     private readonly double _wanted;
 
     /// <param name="rollout">The record.</param>
     /// <param name="silos">The version of each active silo.</param>
     /// <param name="isSettling">Whether gateways may not observe the cohort yet. The new version then keeps its subscribers, but gets no more.</param>
-    public RolloutPlan(Rollout rollout, IReadOnlyDictionary<SiloAddress, string> silos, bool isSettling)
+    /// <param name="admittedBefore">The <see cref="Admitted"/> cohort of the previous plan, if there was one.</param>
+    public RolloutPlan(Rollout rollout, IReadOnlyDictionary<SiloAddress, string> silos, bool isSettling, Cohort? admittedBefore = null)
     {
         (Rollout, Silos, IsSettling) = (rollout, silos, isSettling);
         _new = [.. silos.Where(silo => rollout.IsNew(silo.Value)).Select(silo => silo.Key)];
@@ -32,7 +32,9 @@ internal sealed class RolloutPlan
         _wanted = isRunning ? rollout.Steps[rollout.Step] : 0;
         Share = rollout.State == RolloutState.None || _new.Count == 0 ? 0 : Math.Max(least, Math.Min(_wanted, most));
         _hosted = new Cohort(rollout.Id, Share, isRunning ? [.. rollout.Subscribers] : []);
-        _admitted = isSettling ? new Cohort(rollout.Id, least, []) : _hosted;
+        var kept = admittedBefore?.Rollout == rollout.Id ? admittedBefore : new Cohort(rollout.Id, 0, []);
+        var keptShare = Math.Max(least, Math.Min(kept.Share, Share));
+        Admitted = isSettling ? new Cohort(rollout.Id, keptShare, [.. kept.Listed.Intersect(_hosted.Listed)]) : _hosted;
 
         double CapacityOf(HashSet<SiloAddress> group) => Math.Min(100, 100.0 * MaximumLoad * group.Count / Math.Max(1, silos.Count));
     }
@@ -48,6 +50,12 @@ internal sealed class RolloutPlan
     /// <inheritdoc cref="RolloutReport.Share"/>
     public double Share { get; }
 
+    /// <summary>The subscribers whose calls go to the new version, if the plan <see cref="IsConfining"/>.</summary>
+    public Cohort Admitted { get; }
+
+    /// <summary>The active silos of the new version.</summary>
+    public IReadOnlySet<SiloAddress> NewSilos => _new;
+
     /// <summary>Whether a silo of the new version is active.</summary>
     public bool HasNewSilos => Rollout.State != RolloutState.None && _new.Count > 0;
 
@@ -60,7 +68,7 @@ internal sealed class RolloutPlan
 
     /// <summary>The silos that may activate a grain, if the plan <see cref="IsConfining"/>.</summary>
     /// <param name="subscriber">The id of a subscriber grain; <see langword="null"/> for any other grain, which may serve everybody.</param>
-    public IReadOnlySet<SiloAddress> HostsOf(string? subscriber) => subscriber is not null && _new.Count > 0 && _admitted.Contains(subscriber) ? _new : _old;
+    public IReadOnlySet<SiloAddress> HostsOf(string? subscriber) => subscriber is not null && _new.Count > 0 && Admitted.Contains(subscriber) ? _new : _old;
 
     /// <summary>Whether a subscriber's activation must leave a silo, if the plan <see cref="IsConfining"/>.</summary>
     public bool IsMisplaced(string subscriber, SiloAddress silo) =>

@@ -1,5 +1,4 @@
 using Orleans.Configuration;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Silo.Rollouts.Observing;
 using OrleansPim.Silo.Rollouts.Repair;
 using OrleansPim.Silo.Runtime;
@@ -13,11 +12,10 @@ internal static class RolloutServiceCollectionExtensions
     public static void AddSiloRollouts(this IServiceCollection services, NodeSettings settings)
     {
         services.PostConfigure<SiloOptions>(silo => silo.SiloName = SiloVersion.ToName(silo.SiloName, settings.Version));
-        services.AddSingleton<RolloutStore>().AddSingleton<RolloutControl>().AddSingleton<RolloutInstruments>().AddSingleton<LocalSubscribers>();
-        services.AddSingleton<IConfigureGrainContextProvider>(node => node.GetRequiredService<LocalSubscribers>());
-        services.AddSingleton<RequestRepair>().AddSingleton<IHostingRule>(node => node.GetRequiredService<SubscriberMover>());
+        services.AddSingleton<RolloutStore>().AddSingleton<RolloutControl>().AddSingleton<RolloutInstruments>();
+        services.AddSingleton<RequestRepair>();
         services.AddHostedService(node => node.GetRequiredService<RolloutInstruments>());
-        services.AddPeriodicJob<RolloutWatch>().AddPeriodicJob<SubscriberMover>().AddPeriodicJob<SnapshotWatch>();
+        services.AddPeriodicJob<RolloutWatch>().AddPeriodicJob<SnapshotWatch>();
     }
 
     public static void AddGatewayRollouts(this IServiceCollection services)

@@ -160,11 +160,13 @@ internal sealed partial class RolloutWatch(RolloutStore store, IClusterMembershi
             var rollout = confinesNobody && (IsRecordUnusable || _versionsRead != _versionsSeen) ? Assume(silos) ?? _known
                 : _known.State == RolloutState.Running && IsRecordUnusable ? _known with { State = RolloutState.Stopped }
                 : _known;
-            return (_view = new View(members, new RolloutPlan(rollout, silos, isSettling))).Plan;
+            var plan = new RolloutPlan(rollout, silos, isSettling, _view?.Plan.Admitted);
+            _view = new View(members, plan);
+            return plan;
         }
     }
 
-    // Without a record, the version that joined last is treated as aborted. That rollout has no id, so it only places new activations and moves none.
+    // Without a record, the version that joined last is treated as aborted. That rollout has no id, so no silo refuses a call because of it.
     private static Rollout? Assume(Dictionary<SiloAddress, string> silos) =>
         silos.OrderBy(silo => silo.Key.Generation).Select(silo => silo.Value).Distinct().ToList() is [var oldest, .., var newest]
             ? Rollout.None with { State = RolloutState.Aborted, Version = newest, Previous = oldest }

@@ -86,11 +86,14 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         return phones;
     }
 
+    /// <summary>Sends a signal to the newest silo.</summary>
+    public Task SignalSiloAsync(string signal) => _silos[^1].SignalAsync(signal);
+
     /// <summary>Kills the newest silo.</summary>
     public async Task KillSiloAsync()
     {
         var silo = _silos[^1];
-        _endedSiloTime += silo.ProcessorTime;
+        _endedSiloTime += silo.HasExited ? TimeSpan.Zero : silo.ProcessorTime;
         _silos.Remove(silo);
         _siloAddresses.RemoveAt(_silos.Count);
         await silo.DisposeAsync();

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
+using OrleansPim.TestKit.Programs;
 
 namespace OrleansPim.Benchmarks.Nodes;
 
@@ -109,9 +110,12 @@ internal sealed class MeasuredProcess : IAsyncDisposable
     /// <summary>Asks it to end, and waits until it has.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        using var signal = Process.Start("sh", ["-c", $"kill -TERM {_process.Id}"]);
+        await SignalAsync("TERM");
         await _process.WaitForExitAsync(cancellationToken);
     }
+
+    /// <summary>Sends it a signal, such as <c>STOP</c>.</summary>
+    public Task SignalAsync(string signal) => ShortProgram.RunAsync("sh", ["-c", $"kill -{signal} {_process.Id}"], CancellationToken.None);
 
     /// <summary>Kills it.</summary>
     public async ValueTask DisposeAsync()

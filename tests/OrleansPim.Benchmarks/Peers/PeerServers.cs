@@ -39,6 +39,9 @@ internal sealed class PeerServers : IAsyncDisposable
         _processes.Add(process);
     }
 
+    /// <summary>Sends a signal to the server with an index, in the order of their starts.</summary>
+    public Task SignalAsync(int server, string signal) => RunAsync(["sh", "-c", $"kill -{signal} {_processes[server].Id}"], CancellationToken.None);
+
     /// <summary>Runs a tool to its end.</summary>
     public async Task RunAsync(string[] command, CancellationToken cancellationToken)
     {

@@ -21,8 +21,15 @@ internal static class PeersBenchmark
 
     public static async Task RunAsync(CancellationToken cancellationToken)
     {
-        if (!File.Exists(EtcdCluster.Program) || PostgresCluster.Programs is null)
-            throw new InvalidOperationException("The benchmark peers needs Debian's packages etcd-server and postgresql.");
+        await CompareWritesAsync(cancellationToken);
+        await FailoverComparison.RunAsync(cancellationToken);
+    }
+
+    private static async Task CompareWritesAsync(CancellationToken cancellationToken)
+    {
+        EtcdCluster.Require();
+        if (PostgresCluster.Programs is null)
+            throw new InvalidOperationException("The benchmark peers needs Debian's package postgresql.");
         AnsiConsole.MarkupLineInterpolated($"[bold]peers[/]: 4 KiB values from an external client, encryption on, {Turns} turns each");
         await using var servers = new PeerServers();
         await using var node = await BenchmarkNode.StartAsync(cancellationToken);

@@ -22,7 +22,7 @@ public abstract class RunningCluster : IAsyncLifetime
     public virtual async ValueTask InitializeAsync()
     {
         await Processes.InitializeRegionsAsync();
-        Silos = [Processes.NewSilo(Name), Processes.NewSilo(Name), Processes.NewSilo(Name)];
+        Silos = [.. Enumerable.Range(0, 3).Select(_ => Processes.NewSilo(Name, ("Pim__Faults__Allowed", "true")))];
         Gateways = [Processes.NewGateway(Name), Processes.NewGateway(Name)];
         await Task.WhenAll(Silos.Concat(Gateways).Select(process => process.StartAsync()));
     }

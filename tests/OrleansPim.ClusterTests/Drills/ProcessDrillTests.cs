@@ -51,6 +51,19 @@ public sealed class ProcessDrillTests
     }
 
     [Fact]
+    public async Task Partitioned_silo_costs_no_request_and_no_stale_read()
+    {
+        using var folder = new TemporaryFolder();
+        var file = ShortDrill.Write(folder, "silo-partition", 10);
+        ShortDrill.Pace(file);
+
+        var report = await DrillCommand.RunAsync(folder, file, ["--start"]);
+
+        Assert.Equal((0, 0), (report.Figures!.Failed, report.Figures.Violations));
+        Assert.NotNull(report.Figures.LongestWaitSeconds);
+    }
+
+    [Fact]
     public async Task Silos_go_back_to_the_previous_release_and_forward_again_under_load()
     {
         using var folder = new TemporaryFolder();

@@ -35,6 +35,9 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
     /// <summary>The pause after each acknowledged write; none by default. Reads pause as long, and at least 100 ms.</summary>
     public TimeSpan Pause { get; init; }
 
+    /// <summary>How far behind its own writes the phone's reads may be.</summary>
+    public TimeSpan AllowedLag { get; set; } = Staleness;
+
     /// <summary>How many writes were acknowledged so far.</summary>
     public int Count => Volatile.Read(ref _count);
 
@@ -96,13 +99,13 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
         }
     }
 
-    /// <summary>Asserts that a contact is not older than what was acknowledged <see cref="Staleness"/> before it was asked for.</summary>
+    /// <summary>Asserts that a contact is not older than what was acknowledged <see cref="AllowedLag"/> before it was asked for.</summary>
     /// <param name="uid">Which contact.</param>
     /// <param name="stored">What was read; <see langword="null"/> if it was said not to be there.</param>
     /// <param name="begun">When it was asked for, as <see cref="Stopwatch"/> counts.</param>
     public void AssertFresh(string uid, string? stored, long begun)
     {
-        var limit = begun - (long)(Staleness.TotalSeconds * Stopwatch.Frequency);
+        var limit = begun - (long)(AllowedLag.TotalSeconds * Stopwatch.Frequency);
         var floor = _history.Where(written => written.Uid == uid && written.At <= limit).Select(written => written.Version).DefaultIfEmpty().Max();
         if (floor == 0)
             return;
@@ -111,7 +114,7 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
         if (newestFirst.Any(version => TextOf(contact, version) == stored))
             return;
         Assert.Fail(
-            $"{uid} was acknowledged at version {floor} over {Staleness.TotalSeconds:0} s before it was read as {(stored is null ? "missing" : NoteOf(stored))}. "
+            $"{uid} was acknowledged at version {floor} over {AllowedLag.TotalSeconds:0} s before it was read as {(stored is null ? "missing" : NoteOf(stored))}. "
             + $"Acknowledged versions: {string.Join(", ", _history.Where(written => written.Uid == uid).Select(written => written.Version))}.");
     }
 

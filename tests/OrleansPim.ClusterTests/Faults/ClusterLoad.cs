@@ -64,6 +64,9 @@ internal sealed class ClusterLoad : IAsyncDisposable
         return load;
     }
 
+    /// <summary>Requires from now on that every read shows the phone's acknowledged writes, as one cluster of this version promises.</summary>
+    public void RequireOwnWrites() => _writers.ForEach(writer => writer.AllowedLag = TimeSpan.Zero);
+
     /// <summary>Waits until so many more writes are acknowledged.</summary>
     public Task AcknowledgesAsync(int more, ClusterProcesses cluster)
     {

@@ -28,6 +28,7 @@ public sealed class SiloFaultTests(AzuriteCluster cluster) : IDisposable
     {
         await cluster.IsWholeAsync();
         await using var load = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
+        load.RequireOwnWrites();
         var victim = await cluster.FindBusiestSiloAsync(load, FaultTestSettings.WarmUp);
 
         var fault = Stopwatch.GetTimestamp();
@@ -59,7 +60,7 @@ public sealed class SiloFaultTests(AzuriteCluster cluster) : IDisposable
         long woken;
         try
         {
-            // The victim's subscribers can commit only if the other silos declare it dead and take them over.
+            // The victim's subscribers can commit only if the other silos take them over.
             await Task.WhenAll(load.EachAcknowledgesAsync(cluster.Processes), ClusterLoad.ForAsync(FaultTestSettings.Hang));
 
             // After this pause, the victim's memory is older than a read may be.

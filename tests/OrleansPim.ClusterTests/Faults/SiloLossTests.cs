@@ -2,6 +2,7 @@ using System.Diagnostics;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Faults;
 
@@ -16,6 +17,8 @@ public sealed class SiloLossTests(FolderCluster cluster) : IClassFixture<FolderC
     private const int Warm = 60;
 
     private NodeProcess? _extraSilo;
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     /// <summary>After a failure, prints the cluster's logs and ends the test's own silo, which would disturb the later tests.</summary>
     public async ValueTask DisposeAsync()
@@ -33,6 +36,7 @@ public sealed class SiloLossTests(FolderCluster cluster) : IClassFixture<FolderC
     {
         await cluster.IsWholeAsync();
         await using var load = await ClusterLoad.StartAsync(subscribers: 3, ClusterLoad.ShortPause, cluster.Gateways);
+        load.RequireOwnWrites();
         var victim = await cluster.FindBusiestSiloAsync(load, Warm);
 
         var fault = Stopwatch.GetTimestamp();
@@ -41,6 +45,43 @@ public sealed class SiloLossTests(FolderCluster cluster) : IClassFixture<FolderC
         await load.EachAcknowledgesAsync(cluster.Processes);
         await load.AcknowledgesAsync(Warm, cluster.Processes);
         await load.StopAsync(fault, "kill -9 of a silo, with patient timeouts");
+    }
+
+    /// <summary>Goal: no phone waits for the membership or misses its own write. Method: a silo pauses, is cut off, and returns without an eviction.</summary>
+    [Fact]
+    [Trait("Category", "Promise")]
+    public async Task Others_stand_in_for_a_paused_or_partitioned_silo_and_phones_see_their_own_writes()
+    {
+        await cluster.IsWholeAsync();
+        await using var load = await ClusterLoad.StartAsync(subscribers: 3, ClusterLoad.ShortPause, cluster.Gateways);
+        load.RequireOwnWrites();
+        var victim = await cluster.FindBusiestSiloAsync(load, Warm);
+        var witness = cluster.Silos.First(silo => silo != victim);
+        var begun = Stopwatch.GetTimestamp();
+
+        await StandInAsync(() => cluster.Processes.SuspendAsync(victim), () => victim.SignalAsync("CONT"));
+        await StandInAsync(() => victim.Administration.PartitionAsync(120, Stop), () => victim.Administration.HealPartitionAsync(Stop));
+
+        Assert.False(victim.HasExited);
+        await load.StopAsync(begun, "a silo that pauses, and is then cut off");
+
+        async Task StandInAsync(Func<Task> fault, Func<Task> heal)
+        {
+            var returns = witness.Log.Count("answers probes again");
+            await fault();
+            try
+            {
+                await load.EachAcknowledgesAsync(cluster.Processes);
+            }
+            finally
+            {
+                await heal();
+            }
+
+            await Eventually.HoldsAsync(
+                "the silo gets its subscribers back", () => Task.FromResult(witness.Log.Count("answers probes again") > returns), witness.Log.ToString);
+            await load.EachAcknowledgesAsync(cluster.Processes);
+        }
     }
 
     /// <summary>

@@ -12,7 +12,7 @@ public sealed class DrillCatalogTests
     private static readonly string[] Kinds =
     [
         "latency", "blackhole", "errors", "full", "fsync", "denied", "corruption", "forgery", "wipe", "rollback", "loss", "kill", "hang", "clock", "rival",
-        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload", "provider", "rollout",
+        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload", "provider", "rollout", "partition",
     ];
 
     [Fact]

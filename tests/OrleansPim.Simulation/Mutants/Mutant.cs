@@ -68,6 +68,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
     /// <summary>Whether it is tried on the interleavings of resting ballots.</summary>
     public bool IsOfBallots { get; init; }
 
+    /// <summary>Whether it is tried on silos with leases.</summary>
+    public bool IsOfLeases { get; init; }
+
     /// <summary>Whether it is tried on the interleavings of terms.</summary>
     public bool IsOfTerms { get; init; }
 
@@ -94,6 +97,6 @@ internal static class MutantCatalog
         .. RegisterMutants.All, .. SealMutants.All, .. RepairMutants.All, .. WitnessMutants.All, .. ReplacementMutants.All, .. RecoveryMutants.All,
         .. OrderMutants.All, .. SubscriberMutants.All, .. CheckMutants.All, .. ShareMutants.All, .. BackgroundMutants.All, .. CrowdedMutants.All,
         .. BackupMutants.All, .. ResizeMutants.All, .. EncryptionMutants.All, .. InvitationMutants.All, .. HomeMutants.All,
-        .. SurvivorMutants.All,
+        .. LeaseMutants.All, .. SurvivorMutants.All,
     ];
 }

@@ -82,6 +82,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
             return SeedResult.Run(Homes.BallotScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfTerms)
             return SeedResult.Run(Homes.TermScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfLeases)
+            return SeedResult.Run(Homes.LeaseScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfKeptHeads)
             return SeedResult.Run(Homes.HeadKeeping.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfCrowdedSilos)

@@ -56,7 +56,7 @@ internal sealed class DavEndpoint(
                 await ErrorBody.WriteTextAsync(http, "Authentication is required. Sign in with your user name and an app password.");
                 return;
             }
-            RequestBudget.Of(http).SignIn(device.Subscriber);
+            await RequestBudget.Of(http).AdmitAsync(device.Subscriber);
             call = await NewCallAsync(http, device);
             await (call.Path.Kind switch
             {

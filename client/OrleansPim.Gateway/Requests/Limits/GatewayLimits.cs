@@ -40,8 +40,10 @@ internal sealed class GatewayLimits
     /// <param name="options">The gateway's settings.</param>
     /// <param name="meters">Owns the meter.</param>
     /// <param name="heapLimit">In bytes; by default that of this process.</param>
-    public GatewayLimits(IOptions<GatewayOptions> options, IMeterFactory meters, long? heapLimit = null)
+    /// <param name="cpu">The shares of the process, if its grains use them too.</param>
+    public GatewayLimits(IOptions<GatewayOptions> options, IMeterFactory meters, long? heapLimit = null, CpuShares? cpu = null)
     {
+        Cpu = cpu ?? CpuShares.OfProcess();
         var heap = Math.Max(heapLimit ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, SmallestHeap);
 
         // Each limit has a total for the gateway, and then a share for one subscriber or IP address.
@@ -108,6 +110,12 @@ internal sealed class GatewayLimits
     /// <summary>The open connections, if the host limits them.</summary>
     public ConnectionTable Connections { get; }
 
+    /// <summary>The shares of the CPU time.</summary>
+    public CpuShares Cpu { get; }
+
+    /// <summary>The requests that could not wait for their share of <see cref="Cpu"/>.</summary>
+    public RefusalCounter CpuTime { get; } = new("cpu_time");
+
     /// <summary>The rate limit of <see cref="DeviceTraffic"/>.</summary>
     public RefusalCounter DeviceRequests { get; } = new("device_requests");
 
@@ -137,7 +145,7 @@ internal sealed class GatewayLimits
             .Concat([BusySearches, ImportMemory]).SelectMany(limit => Read(limit.Name, limit.Refusals))
             .Concat(Read(ConnectionTable.Name, Connections.Evictions))
             .Concat(Read("anonymous_forms", OverflowForms.Evictions))
-            .Concat(new[] { DeviceRequests, EventStreams, HistoryReads, Suspensions, Uploads }.SelectMany(limit => Read(limit.Name, limit.Refusals)));
+            .Concat(new[] { CpuTime, DeviceRequests, EventStreams, HistoryReads, Suspensions, Uploads }.SelectMany(limit => Read(limit.Name, limit.Refusals)));
 }
 
 /// <summary>The name and the refusals of a limit that is not a <see cref="SharedLimit"/>.</summary>

@@ -4,7 +4,7 @@ using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Gateway.Requests.Limits;
 
-/// <summary>The memory that one request has reserved. It is released when the request ends.</summary>
+/// <summary>The memory and the CPU time of one request. The memory is released when the request ends.</summary>
 /// <remarks>Not thread-safe. Until <see cref="SignIn"/>, the request counts as anonymous and uses the share of its IP address.</remarks>
 internal sealed class RequestBudget : IReadMemory, IDisposable
 {
@@ -17,6 +17,10 @@ internal sealed class RequestBudget : IReadMemory, IDisposable
     /// <summary>What an item of a listing costs beside its body, in bytes.</summary>
     private const int ListedItemBytes = 512;
 
+    /// <summary>How long a request waits for its share of the CPU time. Clients time out after a minute or more.</summary>
+    private static readonly TimeSpan LongestCpuWait = TimeSpan.FromSeconds(30);
+
+    private readonly CpuUse _cpu;
     private readonly HttpContext _http;
     private readonly GatewayLimits _limits;
     private SubscriberId? _subscriber;
@@ -28,7 +32,11 @@ internal sealed class RequestBudget : IReadMemory, IDisposable
     private bool _hasPage;
     private OverflowForm? _overflow;
 
-    private RequestBudget(HttpContext http, GatewayLimits limits, RouteLimits route) => (_http, _limits, Route) = (http, limits, route);
+    private RequestBudget(HttpContext http, GatewayLimits limits, RouteLimits route)
+    {
+        (_http, _limits, Route) = (http, limits, route);
+        _cpu = limits.Cpu.Begin();
+    }
 
     /// <summary>The limits that the request's route declares.</summary>
     public RouteLimits Route { get; }
@@ -59,6 +67,7 @@ internal sealed class RequestBudget : IReadMemory, IDisposable
         _memory?.Dispose();
         _response?.Dispose();
         _overflow?.Dispose();
+        _cpu.Dispose();
     }
 
     /// <summary>Charges further reservations, and the connection, to a subscriber whose credential has been verified.</summary>
@@ -67,6 +76,19 @@ internal sealed class RequestBudget : IReadMemory, IDisposable
         _subscriber = subscriber;
         _http.Features.Get<ConnectionTable.Entry>()?.SignIn(subscriber);
     }
+
+    /// <summary>Signs a subscriber in, and waits for its share of the CPU time. A revocation does not wait.</summary>
+    /// <exception cref="HttpRefusal">429: the subscriber has too many requests waiting.</exception>
+    public ValueTask AdmitAsync(SubscriberId subscriber, bool isPortal = false)
+    {
+        SignIn(subscriber);
+        var kind = isPortal ? CpuPayerKind.Portal : CpuPayerKind.Devices;
+        return AdmitAsync(new CpuPayer(subscriber.Value, RequestPurpose.IsForPhotos(_http.Request) ? CpuPayerKind.Photos : kind));
+    }
+
+    /// <summary>Waits for the share of the CPU time that the client's address has, for a request that needs no sign-in.</summary>
+    /// <exception cref="HttpRefusal">429: the address has too many requests waiting.</exception>
+    public ValueTask AdmitStrangerAsync() => AdmitAsync(new CpuPayer(new ClientAddress(_http.Connection.RemoteIpAddress).ToString(), CpuPayerKind.Stranger));
 
     /// <summary>Reserves more memory.</summary>
     /// <exception cref="HttpRefusal">429 or 503: a limit is reached.</exception>
@@ -161,6 +183,15 @@ internal sealed class RequestBudget : IReadMemory, IDisposable
         else if (bytes > GatewayLimits.SmallBytes)
             Response.ForceTo(bytes);
         _hasPage = true;
+    }
+
+    private async ValueTask AdmitAsync(CpuPayer payer)
+    {
+        if (CallContext.CurrentPurpose == CallPurpose.Revocation || await _limits.Cpu.TryAdmitAsync(_cpu, payer, LongestCpuWait, _http.RequestAborted))
+            return;
+        _limits.CpuTime.Refusals.Add(Exceeded.Share);
+        var message = $"Your requests have reached the limit {_limits.CpuTime.Name}. Your data is safe. Please send fewer at once.";
+        throw new HttpRefusal(StatusCodes.Status429TooManyRequests, message) { Limit = _limits.CpuTime.Name };
     }
 
     private (SharedLimit Limit, long Amount) Plan(long bytes)

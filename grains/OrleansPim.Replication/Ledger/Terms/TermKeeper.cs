@@ -82,7 +82,8 @@ internal sealed class TermKeeper(LedgerSettings settings, TermOptions options)
         if (Current is not { } tenure || tenure.SliceOf(id).Find(id) is null || IsCheckDue())
             return null;
         var age = Time.GetElapsedTime(tenure.ConfirmedAt);
-        if (age >= options.RefreshAge && Request() is var round && age >= maximumAge && !_isFailing)
+        var isTooOld = age >= maximumAge;
+        if ((isTooOld || age >= options.RefreshAge) && Request() is var round && isTooOld && !_isFailing)
             await OneScheduler.WaitForSignalAsync(round.Task, settings.RegisterOptions.ReplicaTimeout, Time);
 
         var confirmedAt = tenure.ConfirmedAt;

@@ -1,6 +1,5 @@
 using System.IO.Hashing;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Silo.Rollouts;
 
 namespace OrleansPim.Silo.Cluster.Placement;
 
@@ -19,15 +18,6 @@ internal static class Homes
         var slice = new LedgerId(subscriber).Slice;
         return silos.MaxBy(silo => (RankOf(silo, slice), silo.Generation))!;
     }
-
-    /// <summary>Returns the home to which a new activation on a silo should move; <see langword="null"/> if it should stay.</summary>
-    /// <remarks>
-    /// Each move leads to a silo with a higher hash, so silos with different members cannot pass a subscriber back and forth. It never leads to another
-    /// version, whose silo may already know of a rollout, and send the subscriber back.
-    /// </remarks>
-    public static SiloAddress? FindMove(string subscriber, SiloAddress silo, RolloutPlan plan) =>
-        plan is { IsConfining: false, Silos.Count: > 1 } && plan.Silos.TryGetValue(silo, out var version)
-        && Of(subscriber, plan.Silos.Keys) is var home && !home.Equals(silo) && plan.Silos[home] == version ? home : null;
 
     private static ulong RankOf(SiloAddress silo, int slice)
     {

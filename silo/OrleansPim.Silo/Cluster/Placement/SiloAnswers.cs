@@ -1,46 +1,124 @@
+using OrleansPim.Contracts.Silos;
+
 namespace OrleansPim.Silo.Cluster.Placement;
 
-/// <summary>Knows which other silos have answered the latest probes, so that a silo that hangs gets no subscribers while it is still a member.</summary>
-/// <remarks>Thread-safe, with one caller of <see cref="Note"/>.</remarks>
-internal sealed class SiloAnswers(TimeProvider time)
+/// <summary>Decides from this silo's probes which other members are <i>silent</i>. A silent silo is the home of nobody, although it is still a member.</summary>
+/// <remarks>
+/// A wrong verdict only moves subscribers, but under overload that makes the overload worse. So the limit follows the slowest recent answer, a silo that
+/// misses most of the others suspects itself first, and a silent silo returns slowly. Thread-safe, with one caller of <see cref="Advance"/>.
+/// </remarks>
+internal sealed class SiloAnswers
 {
-    /// <summary>One missed probe may be a pause of the garbage collector, which is not worth moving subscribers.</summary>
-    private const int MissesOfSilence = 2;
+    /// <summary>The beats that a silo may miss in a cluster that answers promptly.</summary>
+    public const int FewestMisses = 4;
 
-    /// <summary>How long the result of a probe counts.</summary>
-    private static readonly TimeSpan Validity = TimeSpan.FromSeconds(3);
+    /// <summary>For how many beats a silent silo must answer before it gets its subscribers back.</summary>
+    public const int BeatsToReturn = 50;
 
-    private volatile Round _last = new([], 0);
-    private int _isAsked;
+    /// <summary>The limit as a multiple of the slowest recent answer.</summary>
+    private const int SlownessFactor = 3;
 
-    private Dictionary<SiloAddress, int> Misses => _last is var last && time.GetElapsedTime(last.EndedAt) < Validity ? last.Misses : [];
+    /// <summary>What remains of a slow answer after each beat: half of it after 7 s.</summary>
+    private const double Decay = 0.99;
 
-    /// <summary>Whether anybody has asked since the last call.</summary>
-    public bool TakeInterest() => Interlocked.Exchange(ref _isAsked, 0) != 0;
+    private readonly Lock _gate = new();
+    private readonly Dictionary<SiloAddress, Peer> _peers = [];
+    private volatile HashSet<SiloAddress> _silent = [];
+    private double _slowestBeats;
 
-    /// <summary>Records one probe of all other silos.</summary>
-    public void Note(IEnumerable<(SiloAddress Silo, bool HasAnswered)> probes)
+    /// <summary>The silent silos. The set is replaced when it changes.</summary>
+    public IReadOnlySet<SiloAddress> Silent => _silent;
+
+    /// <summary>For how long a silo may now fail to answer.</summary>
+    public TimeSpan Patience => ProbeSchedule.Beat * AllowedMisses;
+
+    private int AllowedMisses => (int)Math.Clamp(SlownessFactor * Volatile.Read(ref _slowestBeats), FewestMisses, ProbeSchedule.MostMisses);
+
+    /// <summary>Counts a beat.</summary>
+    /// <param name="peers">The other members that can be probed.</param>
+    /// <param name="isBusy">Whether this silo has calls to route or to serve.</param>
+    /// <returns>The silos that the caller must probe.</returns>
+    public List<SiloAddress> Advance(IReadOnlyCollection<SiloAddress> peers, bool isBusy)
     {
-        var before = _last.Misses;
-        var misses = probes.ToDictionary(probe => probe.Silo, probe => probe.HasAnswered ? 0 : before.GetValueOrDefault(probe.Silo) + 1);
-        _last = new Round(misses, time.GetTimestamp());
+        lock (_gate)
+        {
+            _slowestBeats *= Decay;
+            foreach (var gone in _peers.Keys.Except(peers).ToList())
+                _peers.Remove(gone);
+            var due = new List<SiloAddress>();
+            foreach (var silo in peers)
+            {
+                if (!_peers.TryGetValue(silo, out var peer))
+                    _peers[silo] = peer = new Peer();
+                if (peer.Probes.Advance(isBusy || peer.IsSilent))
+                    due.Add(silo);
+            }
+
+            Judge();
+            return due;
+        }
     }
 
-    /// <summary>Returns the silos that are not silent, or all if none is left.</summary>
-    public SiloAddress[] WithoutSilent(SiloAddress[] silos)
+    /// <summary>Records the answer to a probe.</summary>
+    public void NoteAnswer(SiloAddress silo, TimeSpan duration)
     {
-        var misses = Ask();
-        return Array.FindAll(silos, silo => misses.GetValueOrDefault(silo) < MissesOfSilence) is { Length: > 0 } answering ? answering : silos;
+        lock (_gate)
+        {
+            var beats = Math.Min(duration / ProbeSchedule.Beat, (double)ProbeSchedule.MostMisses / SlownessFactor);
+            _slowestBeats = Math.Max(_slowestBeats, beats);
+            _peers.GetValueOrDefault(silo)?.Probes.NoteAnswer();
+        }
     }
 
-    /// <summary>Whether a silo has answered the latest probe, and that was recent.</summary>
-    public bool HasJustAnswered(SiloAddress silo) => Ask().TryGetValue(silo, out var misses) && misses == 0;
-
-    private Dictionary<SiloAddress, int> Ask()
+    /// <summary>Records that a probe could not be delivered, as to a process that has ended.</summary>
+    public void NoteFailure(SiloAddress silo)
     {
-        Volatile.Write(ref _isAsked, 1);
-        return Misses;
+        lock (_gate)
+        {
+            _peers.GetValueOrDefault(silo)?.Suspect();
+            Publish();
+        }
     }
 
-    private sealed record Round(Dictionary<SiloAddress, int> Misses, long EndedAt);
+    /// <summary>Whether a silo has not answered the probe of an earlier beat.</summary>
+    public bool IsLate(SiloAddress silo)
+    {
+        lock (_gate)
+            return _peers.GetValueOrDefault(silo)?.Probes.Misses > 1;
+    }
+
+    private void Judge()
+    {
+        var members = _peers.Count + 1;
+        var unheard = _peers.Values.Count(peer => peer.Probes.Misses > 1);
+        var allowed = 2 * unheard > members ? ProbeSchedule.MostMisses : AllowedMisses;
+        foreach (var peer in _peers.Values)
+        {
+            var isOverdue = peer.Probes.Misses > (peer.IsSilent ? AllowedMisses : allowed);
+            if (isOverdue)
+                peer.Suspect();
+            else if (peer.IsSilent)
+                peer.BeatsUntilReturn--;
+        }
+
+        Publish();
+    }
+
+    private void Publish()
+    {
+        var silent = _peers.Where(peer => peer.Value.IsSilent).Select(peer => peer.Key).ToHashSet();
+        if (!silent.SetEquals(_silent))
+            _silent = silent;
+    }
+
+    private sealed class Peer
+    {
+        public ProbeSchedule Probes { get; } = new();
+
+        public int BeatsUntilReturn { get; set; }
+
+        public bool IsSilent => BeatsUntilReturn > 0;
+
+        public void Suspect() => BeatsUntilReturn = BeatsToReturn;
+    }
 }

@@ -1,40 +1,87 @@
-using OrleansPim.Client;
-using OrleansPim.Silo.Runtime;
+using OrleansPim.Contracts.Silos;
+using OrleansPim.Grains.Ledger;
 
 namespace OrleansPim.Silo.Cluster.Placement;
 
-/// <summary>Probes the other silos while this silo places subscribers. An idle silo sends nothing.</summary>
-internal sealed partial class SiloProbe(SiloAnswers answers, ISiloStatusOracle silos, IGrainFactory grains, TimeProvider time, ILogger<SiloProbe> logger)
-    : IPeriodicJob
+/// <summary>Probes the other members, which finds the silent ones and renews this silo's leases.</summary>
+internal sealed partial class SiloProbe(
+    HomeViews views, SiloAnswers answers, HeldLeases leases, IClusterManifestProvider manifests, IGrainFactory grains, ILocalSiloDetails local,
+    TimeProvider time, ILogger<SiloProbe> logger) : BackgroundService
 {
-    /// <summary>The time between two probes, and the timeout for each silo's answer.</summary>
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly GrainInterfaceType Interface = GrainInterfaceType.Create(SiloProbes.Name);
 
-    public TimeSpan Period => Interval;
+    private IReadOnlySet<SiloAddress> _logged = new HashSet<SiloAddress>();
 
     /// <inheritdoc/>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (!answers.TakeInterest())
-            return;
-        var others = silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Where(silo => !silo.Equals(silos.SiloAddress));
-        answers.Note(await Task.WhenAll(others.Select(async silo => (silo, await AnswersAsync(silo, cancellationToken)))));
+        using var timer = new PeriodicTimer(ProbeSchedule.Beat, time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            try
+            {
+                Beat();
+            }
+            catch (OutOfMemoryException)
+            {
+                // A failed background service ends the host. The next beat starts afresh, and until then the leases run out.
+            }
+        }
     }
 
-    private async Task<bool> AnswersAsync(SiloAddress silo, CancellationToken cancellationToken)
+    private void Beat()
     {
+        var isBusy = leases.Calls.Advance();
+        var peers = views.Members.Where(silo => !silo.Equals(local.SiloAddress)).ToList();
+        var probed = peers.FindAll(HasProbe);
+        var due = answers.Advance(probed, isBusy);
+        var view = views.Current;
+        leases.Adopt(view, peers);
+        LogChanges(view.Silent, peers);
+
+        // A lease may delay the responses of the silo that grants it, and helps only together with those of all other members.
+        var needsLeases = isBusy && probed.Count == peers.Count && view.Silent.Count == 0;
+        var request = leases.Request(needsLeases ? answers.Patience : TimeSpan.Zero);
+        foreach (var silo in due)
+            ProbeAsync(silo, request).Ignore();
+    }
+
+    // A silo of version 0.6.0 would log an error for every probe. It grants no leases, and only the membership finds it dead.
+    private bool HasProbe(SiloAddress silo) => manifests.Current.Silos.GetValueOrDefault(silo)?.Interfaces.ContainsKey(Interface) == true;
+
+    private async Task ProbeAsync(SiloAddress silo, LeaseRequest request)
+    {
+        var sentAt = time.GetTimestamp();
         try
         {
-            await grains.GetGrain<IManagementGrain>(0).GetRuntimeStatistics([silo], cancellationToken).WaitOrAbandonAsync(Interval, time, cancellationToken);
-            return true;
+            if (await grains.GetProbe(silo).ProbeAsync(local.SiloAddress, request.View, request.Length))
+                leases.Add(silo, request);
+            answers.NoteAnswer(silo, time.GetElapsedTime(sentAt));
         }
-        catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (exception is OrleansException or TimeoutException)
         {
+            // A timeout is old news, because the beats have counted the silence.
+            if (exception is not TimeoutException)
+                answers.NoteFailure(silo);
             LogNoAnswer(silo, exception.Message);
-            return false;
         }
+    }
+
+    private void LogChanges(IReadOnlySet<SiloAddress> silent, List<SiloAddress> peers)
+    {
+        foreach (var silo in silent.Except(_logged))
+            LogSilent(silo);
+        foreach (var silo in _logged.Except(silent).Where(peers.Contains))
+            LogBack(silo);
+        _logged = silent;
     }
 
     [LoggerMessage(5577, LogLevel.Debug, "Silo {Silo} did not answer a probe: {Reason}")]
     private partial void LogNoAnswer(SiloAddress silo, string reason);
+
+    [LoggerMessage(5578, LogLevel.Warning, "Silo {Silo} does not answer probes. Other silos serve its subscribers until it answers again or is replaced.")]
+    private partial void LogSilent(SiloAddress silo);
+
+    [LoggerMessage(5579, LogLevel.Information, "Silo {Silo} answers probes again, and gets its subscribers back.")]
+    private partial void LogBack(SiloAddress silo);
 }

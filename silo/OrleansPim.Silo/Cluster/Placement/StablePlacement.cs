@@ -1,50 +1,58 @@
+using Orleans.Runtime.GrainDirectory;
 using Orleans.Runtime.Placement;
-using OrleansPim.Grains.Subscribers;
-using OrleansPim.Silo.Rollouts;
+using Orleans.Services;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Cluster.Placement;
 
-/// <summary>Activates a subscriber at its <see cref="Homes">home</see>, and any other grain on the silo that received the call.</summary>
+/// <summary>Migrates a subscriber to its <see cref="HomeView">home</see>, and activates any other grain on the silo that received the call.</summary>
 /// <remarks>
-/// Any silo may serve any subscriber, so a wrong choice only costs region requests. This replaces the director of <see cref="PreferLocalPlacement"/> instead of
-/// adding a strategy, because silos of older releases could not resolve a new strategy or placement filter in the cluster's manifest. During a rollout, it
-/// chooses among the silos of one version. Thread-safe.
+/// This replaces the director of <see cref="PreferLocalPlacement"/> instead of adding a strategy, because silos of older releases could not resolve a new
+/// strategy or placement filter in the cluster's manifest. Thread-safe.
 /// </remarks>
-internal sealed class StablePlacement(RolloutWatch rollouts, SiloAnswers answers, ILocalSiloDetails local) : IPlacementDirector, IHostingRule
+internal sealed class StablePlacement(HomeViews views) : IPlacementDirector
 {
-    /// <summary>Adds the placement to a silo of a cluster. It is also the default, so that a rollout keeps the shared grains on old silos.</summary>
+    /// <summary>Adds homes to a silo of a cluster. The placement is also the default, so that a rollout keeps the shared grains on old silos.</summary>
     public static void AddTo(IServiceCollection services) => services
         .AddSingleton<SiloAnswers>()
-        .AddSingleton<StablePlacement>()
-        .AddSingleton<IHostingRule>(node => node.GetRequiredService<StablePlacement>())
+        .AddSingleton<HomeViews>()
+        .AddSingleton(node => new HeldLeases(AddressOf(node), node.GetRequiredService<TimeProvider>()))
+        .AddSingleton(node => new GrantedLeases(AddressOf(node), node.GetRequiredService<TimeProvider>()))
+        .AddSingleton<IGrainService, ProbeService>()
+        .AddHostedService<SiloProbe>()
+        .AddSingleton<IGrainDirectoryResolver, HomeDirectory>()
+        .AddSingleton<IGrainDirectoryCache, HomeDirectory>()
+        .AddSingleton<LocalSubscribers>()
+        .AddSingleton<IConfigureGrainContextProvider>(node => node.GetRequiredService<LocalSubscribers>())
+        .AddPeriodicJob<SubscriberMover>()
         .AddSingleton<PlacementStrategy, PreferLocalPlacement>()
-        .AddPeriodicJob<SiloProbe>()
-        .AddPlacementDirector<PreferLocalPlacement>(node => node.GetRequiredService<StablePlacement>());
+        .AddPlacementDirector<PreferLocalPlacement, StablePlacement>();
 
     /// <inheritdoc/>
     public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
     {
-        var subscriber = target.GrainIdentity.Type == LocalSubscribers.Type ? target.GrainIdentity.Key.ToString() : null;
-        var compatible = Confine(context.GetCompatibleSilos(target), subscriber);
-        if (IPlacementDirector.GetPlacementHint(target.RequestContextData, compatible) is { } hint)
+        var view = views.Current;
+        var compatible = context.GetCompatibleSilos(target);
+        if (target.GrainIdentity.Type == LocalSubscribers.Type)
+        {
+            var subscriber = target.GrainIdentity.Key.ToString()!;
+            return Task.FromResult(view.HomeOf(subscriber) ?? Homes.Of(subscriber, compatible));
+        }
+
+        var allowed = Confine(compatible, view);
+        if (IPlacementDirector.GetPlacementHint(target.RequestContextData, allowed) is { } hint)
             return Task.FromResult(hint);
-        if (subscriber is not null)
-            return Task.FromResult(Homes.Of(subscriber, answers.WithoutSilent(compatible)));
-        var staysLocal = context.LocalSiloStatus == SiloStatus.Active && compatible.Contains(context.LocalSilo);
-        return Task.FromResult(staysLocal ? context.LocalSilo : compatible[target.GrainIdentity.GetUniformHashCode() % compatible.Length]);
+        var staysLocal = context.LocalSiloStatus == SiloStatus.Active && allowed.Contains(context.LocalSilo);
+        return Task.FromResult(staysLocal ? context.LocalSilo : allowed[target.GrainIdentity.GetUniformHashCode() % allowed.Length]);
     }
 
-    /// <inheritdoc/>
-    /// <remarks>After a silo has joined, callers with a cached address would activate a subscriber at its former home for days.</remarks>
-    public bool Refuses(string subscriber) => Homes.FindMove(subscriber, local.SiloAddress, rollouts.Plan) is { } home && answers.HasJustAnswered(home);
+    private static SiloAddress AddressOf(IServiceProvider node) => node.GetRequiredService<ILocalSiloDetails>().SiloAddress;
 
-    // If no silo of the right version can host the grain, any silo does: a rollout never leaves a subscriber unserved.
-    private SiloAddress[] Confine(SiloAddress[] compatible, string? subscriber)
+    // If no old silo can host the grain, any silo does.
+    private static SiloAddress[] Confine(SiloAddress[] compatible, HomeView view)
     {
-        if (rollouts.Plan is not { IsConfining: true } plan)
-            return compatible;
-        var hosts = plan.HostsOf(subscriber);
-        return Array.FindAll(compatible, hosts.Contains) is { Length: > 0 } confined ? confined : compatible;
+        var old = view.Plan.IsConfining ? Array.FindAll(compatible, view.Plan.IsOld) : [];
+        return old.Length > 0 ? old : compatible;
     }
 }

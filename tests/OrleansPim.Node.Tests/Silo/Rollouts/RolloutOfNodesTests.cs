@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Drills.Workload.Phones;
+using OrleansPim.Silo.Cluster.Placement;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Rollouts;
 using OrleansPim.TestKit;

@@ -119,6 +119,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "DELETE /admin/v1/accounts/{id}/successor: operator",
         "DELETE /admin/subscribers/{id}/outbox: operator",
         "DELETE /admin/operators/{name}: owner",
+        "DELETE /admin/partition: operator",
         "GET /admin/vault/recovery-key: owner",
         "POST /admin/approvals/{approval}: owner",
         "POST /admin/operators/{name}/spare: owner",
@@ -126,6 +127,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "POST /admin/token: owner",
         "POST /admin/operators/{name}/undo: owner",
         "PUT /admin/operators/{name}/share: owner",
+        "PUT /admin/partition: operator",
         "PUT /admin/vault/recovery-key: owner",
     ];
 

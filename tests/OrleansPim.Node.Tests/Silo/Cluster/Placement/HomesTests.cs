@@ -2,7 +2,6 @@ using System.Net;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Silo.Cluster.Placement;
 using OrleansPim.Silo.Rollouts;
-using OrleansPim.TestKit;
 using OrleansPim.Tests.Silo.Rollouts;
 
 namespace OrleansPim.Tests.Silo.Cluster.Placement;
@@ -37,34 +36,58 @@ public sealed class HomesTests
         Subscribers.GroupBy(id => new LedgerId(id).Slice), slice => Assert.Single(slice.Select(id => Homes.Of(id, Silos(3))).Distinct()));
 
     [Fact]
-    public void Activation_moves_to_its_home_but_never_to_a_silo_that_a_rollout_makes_refuse_it()
+    public void Call_is_passed_to_its_home_but_never_to_a_silo_that_a_rollout_makes_refuse_it()
     {
         var silos = Silos(3);
-        var versions = silos.ToDictionary(silo => silo, silo => silo.Equals(silos[2]) ? RolloutPlanTests.New : RolloutPlanTests.Old);
-        var unaware = new RolloutPlan(Rollout.None, versions, isSettling: false);
-        var aware = new RolloutPlan(RolloutPlanTests.Running, versions, isSettling: false);
+        var unaware = View(Rollout.None, newSilos: 1);
+        var aware = View(RolloutPlanTests.Running, newSilos: 1);
 
-        Assert.Equal(
-            HomesAmong(silos).Select(home => home.Equals(silos[1]) ? home : null), Subscribers.Select(id => Homes.FindMove(id, silos[0], unaware)));
-        Assert.All(Subscribers, id => Assert.Null(Homes.FindMove(id, silos[0], aware)));
+        Assert.Equal(HomesAmong(silos).Select(home => home.Equals(silos[1]) ? home : null), Subscribers.Select(id => unaware.FindBetterHome(id, silos[0])));
+        Assert.All(Subscribers, id => Assert.Null(aware.FindBetterHome(id, silos[0])));
     }
 
     [Fact]
-    public void Silo_gets_no_subscribers_from_its_second_missed_probe_until_it_answers()
+    public void Silent_silo_is_the_home_of_nobody_and_the_others_keep_their_subscribers()
     {
-        var (time, silos) = (new TestClock(), Silos(2));
-        var answers = new SiloAnswers(time);
-        Assert.Equal((2, false), Judge());
-        answers.Note([(silos[1], false)]);
-        Assert.Equal((2, false), Judge());
-        answers.Note([(silos[1], false)]);
-        Assert.Equal((1, false), Judge());
-        answers.Note([(silos[1], true)]);
-        Assert.Equal((2, true), Judge());
-        time.Advance(TimeSpan.FromSeconds(3));
-        Assert.Equal((2, false), Judge());
+        var (before, after) = (View(Rollout.None, newSilos: 0), View(Rollout.None, newSilos: 0, silent: 2));
 
-        (int Hosts, bool IsMovedTo) Judge() => (answers.WithoutSilent(silos).Length, answers.HasJustAnswered(silos[1]));
+        var moved = Subscribers.Where(id => !before.HomeOf(id)!.Equals(after.HomeOf(id)));
+
+        Assert.Equal(Subscribers.Where(id => before.HomeOf(id)!.Equals(Silos(3)[2])), moved);
+        Assert.NotEqual(before.Fingerprint, after.Fingerprint);
+        Assert.Equal(before.Fingerprint, View(Rollout.None, newSilos: 0).Fingerprint);
+    }
+
+    [Theory, InlineData(0), InlineData(0, 1), InlineData(2)]
+    public void Failover_gives_the_new_version_nobody_outside_its_cohort(params int[] silent)
+    {
+        var (healthy, view) = (View(RolloutPlanTests.Running, newSilos: 1), View(RolloutPlanTests.Running, newSilos: 1, silent));
+        var canary = Silos(3)[2];
+        var cohort = Subscribers.Where(id => healthy.HomeOf(id)!.Equals(canary)).ToList();
+
+        Assert.NotEmpty(cohort);
+        Assert.Equal(silent.Contains(2) ? [] : cohort, Subscribers.Where(id => view.HomeOf(id)!.Equals(canary)));
+        Assert.Equal(Subscribers.Except(cohort), Subscribers.Where(id => view.Forbids(id, canary)));
+    }
+
+    [Fact]
+    public void Cohort_stays_on_the_new_version_while_the_next_step_settles()
+    {
+        var before = View(RolloutPlanTests.Running, newSilos: 1);
+        var next = RolloutPlanTests.Running with { Step = RolloutPlanTests.Running.Step + 1 };
+
+        var settling = new HomeView(new RolloutPlan(next, before.Plan.Silos, isSettling: true, before.Plan.Admitted), before.Silent);
+
+        Assert.Equal(Subscribers.Select(before.HomeOf), Subscribers.Select(settling.HomeOf));
+        Assert.Equal(before.Fingerprint, settling.Fingerprint);
+        Assert.NotEqual(before.Fingerprint, View(next, newSilos: 1).Fingerprint);
+    }
+
+    // The last silos of three run the new version.
+    private static HomeView View(Rollout rollout, int newSilos, params int[] silent)
+    {
+        var versions = Silos(3).Index().ToDictionary(silo => silo.Item, silo => silo.Index < 3 - newSilos ? RolloutPlanTests.Old : RolloutPlanTests.New);
+        return new HomeView(new RolloutPlan(rollout, versions, isSettling: false), silent.Select(index => Silos(3)[index]).ToHashSet());
     }
 
     private static SiloAddress[] HomesAmong(SiloAddress[] silos) => [.. Subscribers.Select(id => Homes.Of(id, silos))];
