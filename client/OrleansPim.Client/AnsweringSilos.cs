@@ -119,7 +119,7 @@ internal sealed partial class AnsweringSilos(
         SiloReport? report = null;
         try
         {
-            report = await services.GetRequiredService<IGrainFactory>().GetProbe(gateway).ReportAsync().ConfigureAwait(false);
+            report = await services.GetRequiredService<IGrainFactory>().GetProbe(gateway).ReportAsync(losses.Calls.IsBusy).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

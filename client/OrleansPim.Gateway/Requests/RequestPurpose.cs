@@ -23,11 +23,11 @@ internal static class RequestPurpose
         return false;
     }
 
-    /// <summary>Returns the purpose of a request's method.</summary>
+    /// <summary>Returns the purpose of a request's method and path.</summary>
     public static CallPurpose Of(HttpRequest request) => request.Method switch
     {
         "PROPFIND" or "REPORT" or "GET" or "HEAD" or "OPTIONS" => CallPurpose.Read,
-        "DELETE" => CallPurpose.Deletion,
+        "DELETE" => RevokesDevice(request.Path) ? CallPurpose.Revocation : CallPurpose.Deletion,
         _ => CallPurpose.Change,
     };
 
@@ -37,4 +37,7 @@ internal static class RequestPurpose
         CallContext.RaisePurpose(Of(request));
         CallContext.SetForPhotos(IsForPhotos(request));
     }
+
+    private static bool RevokesDevice(PathString path) =>
+        path.Value?.Split('/') is ["", "api", "v1", "subscribers", _, "devices", _] or ["", "ocs", _, "core", "apppassword"];
 }

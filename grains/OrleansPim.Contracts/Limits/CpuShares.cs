@@ -1,11 +1,11 @@
 namespace OrleansPim.Contracts.Limits;
 
-/// <summary>Shares the processors of one process fairly: it meters each payer's CPU time, and delays the requests of a heavy payer while others need it.</summary>
+/// <summary>Shares a process's CPU time fairly: it meters each payer, and delays the requests of a heavy one while others need that time.</summary>
 /// <remarks>
 /// <para>
-/// A payer that has used a second more than its share is <i>heavy</i>. It is delayed only while both hold: a payer that is not heavy is being served, and
-/// the process is busy. Its requests then start one at a time, each when the process is no longer busy or the payer's share covers it. So a first sync on an
-/// idle process is never delayed, and neither is a load that all payers share.
+/// A payer that has used a second more than its share is <i>heavy</i>. It is delayed only while both hold: somebody else is being served who is heavy
+/// in no kind, and the process is busy. Its requests then start one at a time, each when the process is no longer busy or the payer's share covers it. So a
+/// first sync on an idle process is never delayed, and neither is a load that all subscribers share.
 /// </para>
 /// <para>A request that has started is never interrupted. Thread-safe.</para>
 /// </remarks>
@@ -38,6 +38,7 @@ internal sealed class CpuShares(TimeProvider time, int processors)
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PauseStep = TimeSpan.FromMilliseconds(10);
+    private static readonly CpuPayerKind[] Kinds = Enum.GetValues<CpuPayerKind>();
 
     private readonly Lock _gate = new();
     private readonly Dictionary<CpuPayer, Account> _accounts = [];
@@ -45,7 +46,10 @@ internal sealed class CpuShares(TimeProvider time, int processors)
     // One processor stays free for short requests, and a quarter of the others for work that is not metered.
     private readonly LeakyBucket _work = new(Math.Max(0.5, 0.75 * (processors - 1)), Second);
     private TimeSpan _busyUntil;
-    private TimeSpan _othersUntil;
+
+    // The last two names that were served without being heavy. One of them differs from any payer's name.
+    private (string? Name, TimeSpan Until) _lastLight;
+    private (string? Name, TimeSpan Until) _previousLight;
 
     /// <summary>Creates the shares of this process.</summary>
     public static CpuShares OfProcess() => new(TimeProvider.System, Environment.ProcessorCount);
@@ -58,21 +62,20 @@ internal sealed class CpuShares(TimeProvider time, int processors)
     public ValueTask<bool> TryAdmitAsync(CpuUse use, CpuPayer payer, TimeSpan longestWait, CancellationToken cancellationToken)
     {
         use.Payer = payer;
-        Account? account;
+        Account account;
         lock (_gate)
         {
             var now = time.GetMonotonicTime();
-            var isHeavy = _accounts.TryGetValue(payer, out account) && account.Debt.LevelAt(now) > HeavyDebt;
-            if (!isHeavy)
-                _othersUntil = now + Second;
-            if (!isHeavy || !IsContended(now))
+            NoteIfLight(payer.Name, now);
+            if (!IsHeavy(payer, now) || !IsContended(payer, now))
                 return new(true);
-            if (account!.Waiting == MaximumWaiting)
+            account = _accounts[payer];
+            if (account.Waiting == MaximumWaiting)
                 return new(false);
             account.Waiting++;
         }
 
-        return WaitAsync(use, account, longestWait, cancellationToken);
+        return WaitAsync(use, payer, account, longestWait, cancellationToken);
     }
 
     /// <summary>Adds CPU time to the work of the process, and to a payer's debt.</summary>
@@ -96,7 +99,26 @@ internal sealed class CpuShares(TimeProvider time, int processors)
             return _accounts.GetValueOrDefault(payer)?.Debt.LevelAt(time.GetMonotonicTime()) ?? 0;
     }
 
-    private bool IsContended(TimeSpan now) => now < _othersUntil && now < _busyUntil;
+    private bool IsHeavy(CpuPayer payer, TimeSpan now) => _accounts.GetValueOrDefault(payer)?.Debt.LevelAt(now) > HeavyDebt;
+
+    private bool IsContended(CpuPayer payer, TimeSpan now)
+    {
+        var other = _lastLight.Name == payer.Name ? _previousLight : _lastLight;
+        return now < other.Until && now < _busyUntil;
+    }
+
+    private void NoteIfLight(string name, TimeSpan now)
+    {
+        foreach (var kind in Kinds)
+        {
+            if (IsHeavy(new CpuPayer(name, kind), now))
+                return;
+        }
+
+        if (_lastLight.Name != name)
+            _previousLight = _lastLight;
+        _lastLight = (name, now + Second);
+    }
 
     private Account AccountOf(CpuPayer payer)
     {
@@ -106,7 +128,7 @@ internal sealed class CpuShares(TimeProvider time, int processors)
         return _accounts[payer] = new Account();
     }
 
-    private async ValueTask<bool> WaitAsync(CpuUse use, Account account, TimeSpan longestWait, CancellationToken cancellationToken)
+    private async ValueTask<bool> WaitAsync(CpuUse use, CpuPayer payer, Account account, TimeSpan longestWait, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(longestWait, time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
@@ -115,9 +137,9 @@ internal sealed class CpuShares(TimeProvider time, int processors)
         {
             await account.Turn.WaitAsync(end.Token);
             hasTurn = true;
-            while (Judge(account) == Verdict.Pause)
+            while (Judge(payer, account) == Verdict.Pause)
                 await Task.Delay(PauseStep, time, end.Token);
-            if (Judge(account) != Verdict.Start)
+            if (Judge(payer, account) != Verdict.Start)
             {
                 use.Hold(account.Turn, LongestTurn);
                 hasTurn = false;
@@ -138,13 +160,13 @@ internal sealed class CpuShares(TimeProvider time, int processors)
         }
     }
 
-    private Verdict Judge(Account account)
+    private Verdict Judge(CpuPayer payer, Account account)
     {
         lock (_gate)
         {
             var now = time.GetMonotonicTime();
             var debt = account.Debt.LevelAt(now);
-            if (debt <= HeavyDebt || !IsContended(now))
+            if (debt <= HeavyDebt || !IsContended(payer, now))
                 return Verdict.Start;
             var isBusy = _work.LevelAt(now) > BusySeconds * _work.Leak;
             return isBusy && debt > PausingDebt ? Verdict.Pause : Verdict.StartAlone;

@@ -15,8 +15,9 @@ internal interface ISiloProbe : IGrainService
     Task<bool> ProbeAsync(SiloAddress asker, ulong view, TimeSpan lease);
 
     /// <summary>Tells a client which silos answer this one.</summary>
+    /// <param name="isBusy">Whether the client has made calls recently. They may be waiting at a hung silo, so this one must probe often.</param>
     [Alias("Report")]
-    Task<SiloReport> ReportAsync();
+    Task<SiloReport> ReportAsync(bool isBusy);
 }
 
 /// <summary>What one silo knows of the members of its cluster.</summary>

@@ -52,6 +52,9 @@ internal sealed class RecentCalls
     private volatile bool _hasCall;
     private int _busyBeats;
 
+    /// <summary>The result of the last <see cref="Advance"/>.</summary>
+    public bool IsBusy => _busyBeats > 0;
+
     /// <summary>Records a call. The flag is rarely written, so that processors do not compete for it.</summary>
     public void Note()
     {
@@ -65,6 +68,6 @@ internal sealed class RecentCalls
     {
         _busyBeats = _hasCall ? ProbeSchedule.BusyBeats : Math.Max(0, _busyBeats - 1);
         _hasCall = false;
-        return _busyBeats > 0;
+        return IsBusy;
     }
 }

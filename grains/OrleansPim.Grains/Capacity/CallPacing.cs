@@ -6,7 +6,7 @@ internal static class CallPacing
     /// <summary>A call starts after this time anyway. It is shorter than the time after which a client repeats the call.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(1);
 
-    /// <summary>Charges a call to the subscriber whose credential it carries, who may be the recipient of a share, and waits for that subscriber's turn.</summary>
+    /// <summary>Charges a call to the subscriber whose credential it carries, such as a share's recipient, and waits for that subscriber's turn.</summary>
     /// <remarks>An operator pays nothing. A revocation does not wait, and neither does a call of another grain, whose own call has the turn.</remarks>
     public static async ValueTask PaceAsync(this CpuShares shares, CpuUse use, IIncomingGrainCallContext call)
     {

@@ -24,9 +24,6 @@ internal sealed class HeldLeases(SiloAddress self, TimeProvider time)
     /// <summary>The calls for which leases are needed.</summary>
     public RecentCalls Calls { get; } = new();
 
-    /// <summary>The timestamp at which the newest run began, or at which it ended if it is over.</summary>
-    public long ChangedAt => _run is var run && time.GetTimestamp() < run.End ? run.Start : run.End;
-
     /// <summary>Sets the view and the other members. If either has changed, all leases are dropped.</summary>
     public void Adopt(IHomeView view, IReadOnlyCollection<SiloAddress> peers)
     {

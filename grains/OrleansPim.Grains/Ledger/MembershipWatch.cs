@@ -14,6 +14,9 @@ internal sealed class MembershipWatch(TimeProvider time, HeldLeases? held = null
     /// <summary>How long the membership settles after a change: twice the default interval at which each silo reads the membership table.</summary>
     public static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(10);
 
+    /// <summary>How old the copy of the stored holds may be on a silo without leases. A round trip for each call would slow every failover.</summary>
+    public static readonly TimeSpan HoldLag = TimeSpan.FromSeconds(1);
+
     private const long Never = long.MinValue;
 
     // Every read checks this field, so it has no lock.
@@ -24,9 +27,6 @@ internal sealed class MembershipWatch(TimeProvider time, HeldLeases? held = null
 
     /// <summary>Whether <see cref="Notice"/> was called within <see cref="SettlingTime"/>.</summary>
     public bool IsSettling => Volatile.Read(ref _changedAt) is var changedAt and not Never && time.GetElapsedTime(changedAt) < SettlingTime;
-
-    /// <summary>The newest timestamp at which subscribers may have changed silos; <see cref="long.MinValue"/> if there was none.</summary>
-    public long ChangedAt => Math.Max(Volatile.Read(ref _changedAt), held?.ChangedAt ?? Never);
 
     /// <summary>Records a change of the membership that no lease covers.</summary>
     public void Notice() => Volatile.Write(ref _changedAt, time.GetTimestamp());
@@ -42,4 +42,20 @@ internal sealed class MembershipWatch(TimeProvider time, HeldLeases? held = null
 
     /// <inheritdoc cref="GrantedLeases.OutlastAsync"/>
     public ValueTask OutlastLeaseAsync(SubscriberId subscriber) => granted?.OutlastAsync(subscriber) ?? default;
+
+    /// <summary>Returns the timestamp after which a read of the stored holds includes every hold of a subscriber that a response has shown.</summary>
+    /// <remarks>
+    /// Such a hold was stored <see cref="HoldLag"/> before its silo checked its leases. That check preceded this silo's run, or would have ended it.
+    /// </remarks>
+    public long FindOldestHoldRead(SubscriberId subscriber)
+    {
+        var changedAt = Volatile.Read(ref _changedAt);
+        if (held is null)
+            return changedAt;
+        var age = held.MeasureRun(subscriber) + HoldLag;
+        return Math.Max(changedAt, time.GetTimestamp() - (long)(age.TotalSeconds * time.TimestampFrequency));
+    }
+
+    /// <summary>Waits until no other silo serves from a copy of the stored holds that it has now.</summary>
+    public Task OutlastHoldCopiesAsync() => HasLeases ? Task.Delay(HoldLag, time) : Task.CompletedTask;
 }

@@ -17,11 +17,12 @@ internal sealed class StoredHolds(SubscriberLedger subscriber, HoldRegister regi
     // The stored hold that this activation has resumed or saved last.
     private HoldEvidence? _known;
     private bool _hasEnded;
+    private Task _saving = Task.CompletedTask;
 
-    /// <summary>Resumes a hold that another activation has stored. After a change of the silos, the register is read again first.</summary>
+    /// <summary>Resumes a hold that another activation has stored. If another silo may have served since, the register is read again first.</summary>
     public async ValueTask ResumeAsync(CancellationToken cancellationToken)
     {
-        var stored = await register.FindHoldAsync(subscriber.Id, silos.ChangedAt, cancellationToken);
+        var stored = await register.FindHoldAsync(subscriber.Id, silos.FindOldestHoldRead(subscriber.Id), cancellationToken);
         if (stored is not { MarkEpoch.Length: EpochLength } || (_known is not null && HoldEvidenceChanges.Includes(_known, stored)))
             return;
         var mark = new LedgerSighting(new Guid(stored.MarkEpoch.Span, bigEndian: true), stored.MarkSequence);
@@ -30,16 +31,22 @@ internal sealed class StoredHolds(SubscriberLedger subscriber, HoldRegister regi
             (_known, _hasEnded) = (stored, false);
     }
 
-    /// <summary>Stores the present hold, unless the register has its mark. After a failure, the register's refresh tries again.</summary>
+    /// <summary>Stores the present hold unless the register has its mark, and waits until all silos apply it.</summary>
+    /// <remarks>After a failure, the register's refresh tries again.</remarks>
     public async ValueTask SaveAsync()
     {
         if (Describe(subscriber.Hold) is not { } hold)
             return;
         var isStored = _known is not null && !_hasEnded && HoldEvidenceChanges.Includes(_known, hold);
-        if (isStored)
+        if (isStored && _saving.IsCompleted)
             return;
-        (_known, _hasEnded) = (hold, false);
-        await register.AddHoldAsync(hold);
+        if (!isStored)
+        {
+            (_known, _hasEnded) = (hold, false);
+            _saving = StoreAsync(hold);
+        }
+
+        await _saving;
     }
 
     /// <summary>Notes that the ledger has passed the marks of the hold.</summary>
@@ -48,6 +55,12 @@ internal sealed class StoredHolds(SubscriberLedger subscriber, HoldRegister regi
         if (_known is { } known && !_hasEnded)
             register.NoteEnded(known);
         _hasEnded = true;
+    }
+
+    private async Task StoreAsync(HoldEvidence hold)
+    {
+        await register.AddHoldAsync(hold);
+        await silos.OutlastHoldCopiesAsync();
     }
 
     // A subscriber that waits for a full restore needs no mark: the restore starts a new epoch, which passes the marks of the old one.

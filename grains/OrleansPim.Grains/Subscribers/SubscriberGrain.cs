@@ -185,12 +185,12 @@ internal sealed partial class SubscriberGrain
         return true;
     }
 
-    /// <summary>Moves the activation to the silo that placement chooses now. Unless the move is urgent, a busy or held subscriber stays.</summary>
+    /// <summary>Moves the activation to the silo that placement chooses now. Unless the move is urgent, a busy subscriber stays.</summary>
     internal void Move(bool isUrgent)
     {
-        if (!isUrgent && (_calls > _wait.Waiting || _ledger.Hold is not null || !Deliveries.IsCompleted))
+        if (!isUrgent && (_calls > _wait.Waiting || !Deliveries.IsCompleted))
             return;
-        _wait.Close();
+        _wait.End();
         MigrateOnIdle();
     }
 

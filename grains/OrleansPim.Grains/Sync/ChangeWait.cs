@@ -26,6 +26,13 @@ internal sealed class ChangeWait(SubscriberLedger ledger, CancellationToken stop
             wait.CancelHere();
     }
 
+    /// <summary>Ends all waits as their timeouts would, so that the callers poll again at the subscriber's new home.</summary>
+    public void End()
+    {
+        foreach (var wait in _waits.ToArray())
+            wait.CancelHere();
+    }
+
     /// <summary>Reads pages until one has news for the device, or the wait time is over.</summary>
     /// <param name="request">The request, with its wait time.</param>
     /// <param name="read">Reads a page.</param>

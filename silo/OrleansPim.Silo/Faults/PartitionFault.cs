@@ -64,17 +64,17 @@ internal sealed partial class PartitionFault : IDisposable
         return next(context);
     });
 
-    [LoggerMessage(5205, LogLevel.Warning, "Fault injected: this silo is cut off from the other silos for at most {Duration}.")]
+    [LoggerMessage(5580, LogLevel.Warning, "Fault injected: this silo is cut off from the other silos for at most {Duration}.")]
     private partial void LogInjected(TimeSpan duration);
 
-    [LoggerMessage(5206, LogLevel.Warning, "Injected fault healed: this silo reaches the other silos again.")]
+    [LoggerMessage(5581, LogLevel.Warning, "Injected fault healed: this silo reaches the other silos again.")]
     private partial void LogHealed();
 
     private sealed record Transport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
     private sealed class HeldReader(PipeReader inner, PartitionFault fault) : PipeReader
     {
-        public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
+        public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken)
         {
             var read = await inner.ReadAsync(cancellationToken);
             if (!read.IsCanceled)
@@ -99,7 +99,7 @@ internal sealed partial class PartitionFault : IDisposable
 
     private sealed class HeldWriter(PipeWriter inner, PartitionFault fault) : PipeWriter
     {
-        public override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
+        public override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken)
         {
             await fault.Healed.WaitAsync(cancellationToken);
             return await inner.FlushAsync(cancellationToken);

@@ -122,8 +122,8 @@ internal static class SubscriberMutants
             "ledger.Age < maximumAge)",
             "(MUTANT && consistency == ReadConsistency.Bounded) || ledger.Age < maximumAge)")) { IsOfSubscribers = true },
         new("linearizable read from memory", new MutantEdit(Grains + "Ledger/SubscriberLedger.cs",
-            "if (consistency == ReadConsistency.Bounded && ",
-            "if ((consistency == ReadConsistency.Bounded || MUTANT) && ")) { IsOfSubscribers = true },
+            "var maximumAge = consistency == ReadConsistency.Bounded ?",
+            "var maximumAge = consistency == ReadConsistency.Bounded || MUTANT ?")) { IsOfSubscribers = true },
         .. ResyncMutants.All,
     ];
 }

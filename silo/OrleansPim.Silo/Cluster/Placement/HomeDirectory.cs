@@ -11,7 +11,7 @@ namespace OrleansPim.Silo.Cluster.Placement;
 /// Orleans asks the cache of a custom directory for every message, and the addressed silo activates the grain. So no call waits for a silo that only holds a
 /// directory entry, or for the membership. A subscriber may then have two activations, which the register and the leases make safe. Thread-safe.
 /// </remarks>
-internal sealed class HomeDirectory(HomeViews views, SiloAnswers answers, HeldLeases leases) : IGrainDirectoryResolver, IGrainDirectory, IGrainDirectoryCache
+internal sealed class HomeDirectory(HomeViews views, HeldLeases leases) : IGrainDirectoryResolver, IGrainDirectory, IGrainDirectoryCache
 {
     public IEnumerable<(GrainAddress ActivationAddress, int Version)> KeyValues => [];
 
@@ -29,11 +29,12 @@ internal sealed class HomeDirectory(HomeViews views, SiloAnswers answers, HeldLe
         return result is not null;
     }
 
-    /// <summary>Accepts an activation on this silo, or names the silo to which Orleans forwards its calls.</summary>
-    /// <remarks>The caller may have another view, or be a silo of version 0.6.0, which keeps an address for days.</remarks>
+    /// <summary>Accepts an activation on this silo. If a rollout forbids it, names the silo to which Orleans forwards its calls.</summary>
+    /// <remarks>Any other call is served here even if this is not its home, because the caller may be unable to receive the home's response.</remarks>
     public Task<GrainAddress?> Register(GrainAddress address)
     {
-        var home = FindMove(address.GrainId.Key.ToString()!, address.SiloAddress!);
+        var (view, subscriber) = (views.Current, address.GrainId.Key.ToString()!);
+        var home = view.Forbids(subscriber, address.SiloAddress!) ? view.HomeOf(subscriber) : null;
         return Task.FromResult<GrainAddress?>(home is null ? address : new GrainAddress { GrainId = address.GrainId, SiloAddress = home });
     }
 
@@ -56,15 +57,5 @@ internal sealed class HomeDirectory(HomeViews views, SiloAnswers answers, HeldLe
 
     public void Clear()
     {
-    }
-
-    private SiloAddress? FindMove(string subscriber, SiloAddress silo)
-    {
-        var view = views.Current;
-        if (view.Forbids(subscriber, silo))
-            return view.HomeOf(subscriber);
-
-        // The caller may have found a late silo silent, a beat before this silo does.
-        return view.FindBetterHome(subscriber, silo) is { } home && !answers.IsLate(home) ? home : null;
     }
 }

@@ -46,18 +46,6 @@ internal sealed class HomeView : IHomeView
     public bool Forbids(string subscriber, SiloAddress silo) =>
         Plan.IsConfining && Plan.Rollout.Id != Guid.Empty && Plan.Silos.ContainsKey(silo) && !Plan.IsOld(silo) && Plan.IsMisplaced(subscriber, silo);
 
-    /// <summary>Returns the home to which a silo may pass a subscriber's call on; <see langword="null"/> if it must serve the call itself.</summary>
-    /// <remarks>
-    /// That home has a higher hash than the silo, so silos with different views cannot pass a call back and forth. It never has another version, because
-    /// it may already know of a rollout, and send the call back.
-    /// </remarks>
-    public SiloAddress? FindBetterHome(string subscriber, SiloAddress silo)
-    {
-        if (Plan.IsConfining || HomeOf(subscriber) is not { } home || home.Equals(silo))
-            return null;
-        return Plan.Silos[home] == Plan.Silos.GetValueOrDefault(silo) ? home : null;
-    }
-
     // Silos of different versions compare this text, so a change of its format only makes them grant each other no leases.
     private string Describe()
     {

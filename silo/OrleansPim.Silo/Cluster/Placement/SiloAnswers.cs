@@ -2,7 +2,7 @@ using OrleansPim.Contracts.Silos;
 
 namespace OrleansPim.Silo.Cluster.Placement;
 
-/// <summary>Decides from this silo's probes which other members are <i>silent</i>. A silent silo is the home of nobody, although it is still a member.</summary>
+/// <summary>Decides from this silo's probes which other members are <i>silent</i>. A silent silo is still a member, but the home of nobody.</summary>
 /// <remarks>
 /// A wrong verdict only moves subscribers, but under overload that makes the overload worse. So the limit follows the slowest recent answer, a silo that
 /// misses most of the others suspects itself first, and a silent silo returns slowly. Thread-safe, with one caller of <see cref="Advance"/>.
@@ -78,13 +78,6 @@ internal sealed class SiloAnswers
             _peers.GetValueOrDefault(silo)?.Suspect();
             Publish();
         }
-    }
-
-    /// <summary>Whether a silo has not answered the probe of an earlier beat.</summary>
-    public bool IsLate(SiloAddress silo)
-    {
-        lock (_gate)
-            return _peers.GetValueOrDefault(silo)?.Probes.Misses > 1;
     }
 
     private void Judge()

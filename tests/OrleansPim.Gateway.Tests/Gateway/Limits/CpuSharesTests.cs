@@ -48,8 +48,23 @@ public sealed class CpuSharesTests
     public void Heavy_subscriber_never_waits_while_nobody_else_is_served()
     {
         for (var request = 0; request < 100; request++)
+        {
+            Assert.True(SendAsync(Eve with { Kind = CpuPayerKind.GrainCalls }).IsCompleted);
             Assert.True(SendAsync(Eve, seconds: 0.5).IsCompleted);
+        }
+
         Assert.InRange(_shares.DebtOf(Eve), CpuShares.HeavyDebt, 2);
+    }
+
+    [Fact]
+    public async Task Subscribers_that_are_all_heavy_do_not_wait_for_each_other()
+    {
+        _shares.Charge(Ann, TimeSpan.FromSeconds(2));
+        _shares.Charge(Eve, TimeSpan.FromSeconds(2));
+
+        Assert.True(await SendAsync(Ann with { Kind = CpuPayerKind.GrainCalls }));
+
+        Assert.True(SendAsync(Eve).IsCompleted);
     }
 
     [Fact]

@@ -32,8 +32,10 @@ internal sealed class HeldAccount
 
     private static CancellationToken Stop => CancellationToken.None;
 
-    public SubscriberGrain NewGrain(HoldRegister? silo = null) =>
-        new(Id, Settings, new GrainInstruments(new TestMeters()), new NoWitness(), new MembershipWatch(_cluster.Time), holds: silo);
+    public void Advance(TimeSpan time) => _cluster.Time.Advance(time);
+
+    public SubscriberGrain NewGrain(HoldRegister? silo = null, MembershipWatch? silos = null) =>
+        new(Id, Settings, new GrainInstruments(new TestMeters()), new NoWitness(), silos ?? new MembershipWatch(_cluster.Time), holds: silo);
 
     /// <summary>Returns a new activation. The calling method has the phone's credential from now on.</summary>
     public SubscriberGrain CallAsPhone()

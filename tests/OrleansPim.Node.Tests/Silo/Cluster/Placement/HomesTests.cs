@@ -36,17 +36,6 @@ public sealed class HomesTests
         Subscribers.GroupBy(id => new LedgerId(id).Slice), slice => Assert.Single(slice.Select(id => Homes.Of(id, Silos(3))).Distinct()));
 
     [Fact]
-    public void Call_is_passed_to_its_home_but_never_to_a_silo_that_a_rollout_makes_refuse_it()
-    {
-        var silos = Silos(3);
-        var unaware = View(Rollout.None, newSilos: 1);
-        var aware = View(RolloutPlanTests.Running, newSilos: 1);
-
-        Assert.Equal(HomesAmong(silos).Select(home => home.Equals(silos[1]) ? home : null), Subscribers.Select(id => unaware.FindBetterHome(id, silos[0])));
-        Assert.All(Subscribers, id => Assert.Null(aware.FindBetterHome(id, silos[0])));
-    }
-
-    [Fact]
     public void Silent_silo_is_the_home_of_nobody_and_the_others_keep_their_subscribers()
     {
         var (before, after) = (View(Rollout.None, newSilos: 0), View(Rollout.None, newSilos: 0, silent: 2));
