@@ -25,8 +25,8 @@ internal static class OrleansRuntime
     /// <summary>The wait before a gateway looks for silos again.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>Only a few shared grains need cached addresses. Orleans' default of a million entries takes 18 MB even while it is empty.</summary>
-    private const int CachedAddresses = 16_384;
+    /// <summary>The cache of the grain directory has one entry for so many bytes of the heap limit.</summary>
+    private const int HeapBytesPerCachedAddress = 8 * 1024;
 
     /// <summary>Adds a silo, either standalone or as a cluster member.</summary>
     public static void AddSilo(this WebApplicationBuilder builder, NodeSettings settings)
@@ -47,7 +47,9 @@ internal static class OrleansRuntime
                 grains.IdleTime = settings.Silo.IdleTime;
             });
 
-            silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = CachedAddresses);
+            // Orleans' default of a million entries takes 18 MB while it is empty, and some 300 MB when it is full.
+            silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize =
+                (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / HeapBytesPerCachedAddress, 1_024, directory.CacheSize));
 
             // Trace propagation adds cost to every grain call, so it is added only if tracing is enabled.
             if (settings.Traces.IsOn)

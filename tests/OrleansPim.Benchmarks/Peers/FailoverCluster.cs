@@ -19,29 +19,23 @@ internal sealed class FailoverCluster : IAsyncDisposable
 
     private static readonly string[] Regions = ["alpha", "beta", "gamma"];
 
-    private readonly S3Process _regions;
-    private readonly BenchmarkCluster _cluster;
+    private readonly List<S3Process> _servers = [];
     private readonly List<Device> _devices = [];
+    private BenchmarkCluster? _started;
 
-    private FailoverCluster(S3Process regions, BenchmarkCluster cluster) => (_regions, _cluster) = (regions, cluster);
+    private BenchmarkCluster Cluster => _started!;
 
-    public static async Task<FailoverCluster> StartAsync(CancellationToken cancellationToken)
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
-        var regions = await S3Process.StartNewAsync(cancellationToken);
         foreach (var region in Regions)
-            await regions.CreateWritableBucketAsync(region, cancellationToken);
-        var started = new FailoverCluster(regions, await BenchmarkCluster.StartAsync(Silos, cancellationToken, [.. SettingsOf(regions)]));
-        try
         {
-            await started.AddDevicesAsync(cancellationToken);
-            await started.RepairAsync(cancellationToken);
-            return started;
+            _servers.Add(await S3Process.StartNewAsync(cancellationToken));
+            await _servers[^1].CreateWritableBucketAsync(region, cancellationToken);
         }
-        catch
-        {
-            await started.DisposeAsync();
-            throw;
-        }
+
+        _started = await BenchmarkCluster.StartAsync(Silos, cancellationToken, [.. ListSettings()]);
+        await AddDevicesAsync(cancellationToken);
+        await RepairAsync(cancellationToken);
     }
 
     /// <summary>Sends a request. Every phone alternates between a change and a read.</summary>
@@ -67,28 +61,30 @@ internal sealed class FailoverCluster : IAsyncDisposable
     }
 
     /// <summary>Sends a signal to the newest silo.</summary>
-    public Task SignalAsync(string signal) => _cluster.SignalSiloAsync(signal);
+    public Task SignalAsync(string signal) => Cluster.SignalSiloAsync(signal);
 
     /// <summary>Replaces the signalled silo.</summary>
     public async Task ReplaceSiloAsync(CancellationToken cancellationToken)
     {
-        await _cluster.KillSiloAsync();
+        await Cluster.KillSiloAsync();
         await RepairAsync(cancellationToken);
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _cluster.DisposeAsync();
-        await _regions.DisposeAsync();
+        if (_started is not null)
+            await _started.DisposeAsync();
+        foreach (var server in _servers)
+            await server.DisposeAsync();
     }
 
-    private static IEnumerable<(string Name, string Value)> SettingsOf(S3Process server)
+    private IEnumerable<(string Name, string Value)> ListSettings()
     {
         foreach (var (index, region) in Regions.Index())
         {
             yield return ($"Pim__Regions__{index}__Name", region);
             yield return ($"Pim__Regions__{index}__S3__Bucket", region);
-            yield return ($"Pim__Regions__{index}__S3__Endpoint", server.Endpoint);
+            yield return ($"Pim__Regions__{index}__S3__Endpoint", _servers[index].Endpoint);
             yield return ($"Pim__Regions__{index}__S3__AccessKey", S3Process.AccessKey);
             yield return ($"Pim__Regions__{index}__S3__SecretKey", S3Process.SecretKey);
         }
@@ -101,20 +97,20 @@ internal sealed class FailoverCluster : IAsyncDisposable
 
     private async Task AddDevicesAsync(CancellationToken cancellationToken)
     {
-        var second = await _cluster.AddGatewayAsync(cancellationToken);
+        var second = await Cluster.AddGatewayAsync(cancellationToken);
         for (var index = 0; index < Subscribers; index++)
         {
-            var account = await _cluster.Administration.AddSubscriberAsync($"bench-{index}", "phone", cancellationToken);
+            var account = await Cluster.Administration.AddSubscriberAsync($"bench-{index}", "phone", cancellationToken);
             var id = SubscriberId.Parse(account.Id);
-            _devices.Add(new Device(new Phone(_cluster.Gateway, id, account.Password), new Phone(second, id, account.Password)));
+            _devices.Add(new Device(new Phone(Cluster.Gateway, id, account.Password), new Phone(second, id, account.Password)));
         }
     }
 
     // Starts the missing silo, and renews the latency of all regions on all silos.
     private async Task RepairAsync(CancellationToken cancellationToken)
     {
-        await _cluster.StartMissingAsync(Silos, cancellationToken);
-        foreach (var silo in _cluster.Silos)
+        await Cluster.StartMissingAsync(Silos, cancellationToken);
+        foreach (var silo in Cluster.Silos)
         {
             using var http = new HttpClient { BaseAddress = silo.Administration };
             var administration = new AdministrationClient(http, BenchmarkCluster.Token);

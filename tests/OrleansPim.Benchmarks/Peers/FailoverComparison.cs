@@ -18,7 +18,8 @@ internal static class FailoverComparison
     {
         EtcdCluster.Require();
         AnsiConsole.MarkupLineInterpolated($"[bold]peers --failover[/]: three silos, two gateways, regions 20 ms away, {Turns} turns each");
-        await using var ours = await FailoverCluster.StartAsync(cancellationToken);
+        await using var ours = new FailoverCluster();
+        await ours.StartAsync(cancellationToken);
         var highest = await ours.SaturateAsync(warmUp: TimeSpan.FromSeconds(45), duration: TimeSpan.FromSeconds(15));
         AnsiConsole.WriteLine($"The highest sustained load is {highest:0} requests a second, half of them changes.");
         var table = new Table().AddColumns("fault", "requests a second", "store", "longest wait in s: median", "all turns", "failed", "stale reads");

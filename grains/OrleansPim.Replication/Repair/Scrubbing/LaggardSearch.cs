@@ -19,6 +19,9 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
     /// <summary>The most registers that wait for their second check.</summary>
     private const int MaximumSuspects = 16_384;
 
+    /// <summary>Damage is no write that is still on its way. This wait only spares a busy leader, whose next write replaces the damage.</summary>
+    private static readonly TimeSpan DamageWait = TimeSpan.FromSeconds(1);
+
     private readonly Dictionary<BlobKey, AcceptedValues> _suspects = [];
     private readonly ConcurrentDictionary<Region, BlobKey> _lastCopies = [];
 
@@ -53,7 +56,9 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
     {
         if (_suspects.Count == 0)
             return;
-        await context.Clock.DelayAsync(context.Options.LaneMaximumDelay + context.Clock.ReplicaTimeout, cancellationToken);
+        var laneTime = context.Options.LaneMaximumDelay + context.Clock.ReplicaTimeout;
+        var areAllDamaged = _suspects.Values.All(suspect => suspect.Damaged.Count > 0);
+        await context.Clock.DelayAsync(areAllDamaged && DamageWait < laneTime ? DamageWait : laneTime, cancellationToken);
         var now = await ReadAsync(_suspects.Keys, cancellationToken);
         var laggards = now.Where(suspect => !suspect.Value.AreEqual && suspect.Value.IsAsIn(_suspects[suspect.Key])).ToDictionary();
         foreach (var accepted in now.Values)

@@ -1,10 +1,14 @@
+using Orleans.Metadata;
+using OrleansPim.Contracts.Silos;
 using OrleansPim.Silo.Rollouts;
 
 namespace OrleansPim.Silo.Cluster.Placement;
 
 /// <summary>Keeps this silo's <see cref="HomeView"/> up to date with the membership, the rollout and the probes. Thread-safe.</summary>
-internal sealed class HomeViews(RolloutWatch rollouts, SiloAnswers answers, IClusterMembershipService membership)
+internal sealed class HomeViews(RolloutWatch rollouts, SiloAnswers answers, IClusterMembershipService membership, IClusterManifestProvider manifests)
 {
+    private static readonly GrainInterfaceType Probe = GrainInterfaceType.Create(SiloProbes.Name);
+
     private volatile HomeView? _view;
     private volatile MemberList? _members;
 
@@ -20,19 +24,23 @@ internal sealed class HomeViews(RolloutWatch rollouts, SiloAnswers answers, IClu
     }
 
     /// <summary>The silos that may respond to calls. One that is shutting down is nobody's home, but still finishes its calls.</summary>
-    public IReadOnlyList<SiloAddress> Members
+    public IReadOnlyList<SiloAddress> Members => ListMembers().Silos;
+
+    /// <summary>Whether a member runs a version without probes and leases.</summary>
+    public bool HasOlderMember => ListMembers().HasOlder;
+
+    /// <summary>Whether a member answers probes; <see langword="null"/> if its manifest is unknown, as just after it has joined.</summary>
+    public bool? HasProbe(SiloAddress silo) => manifests.Current.Silos.GetValueOrDefault(silo)?.Interfaces.ContainsKey(Probe);
+
+    private MemberList ListMembers()
     {
-        get
-        {
-            var snapshot = membership.CurrentSnapshot;
-            if (_members is { } known && ReferenceEquals(known.Snapshot, snapshot))
-                return known.Silos;
-            var serving = snapshot.Members.Values.Where(member => member.Status is SiloStatus.Active or SiloStatus.ShuttingDown or SiloStatus.Stopping);
-            var members = new MemberList(snapshot, [.. serving.Select(member => member.SiloAddress)]);
-            _members = members;
-            return members.Silos;
-        }
+        var (snapshot, manifest) = (membership.CurrentSnapshot, manifests.Current);
+        if (_members is { } known && ReferenceEquals(known.Snapshot, snapshot) && ReferenceEquals(known.Manifest, manifest))
+            return known;
+        var serving = snapshot.Members.Values.Where(member => member.Status is SiloStatus.Active or SiloStatus.ShuttingDown or SiloStatus.Stopping);
+        var silos = serving.Select(member => member.SiloAddress).ToList();
+        return _members = new MemberList(snapshot, manifest, silos, silos.Exists(silo => HasProbe(silo) == false));
     }
 
-    private sealed record MemberList(ClusterMembershipSnapshot Snapshot, IReadOnlyList<SiloAddress> Silos);
+    private sealed record MemberList(ClusterMembershipSnapshot Snapshot, ClusterManifest Manifest, IReadOnlyList<SiloAddress> Silos, bool HasOlder);
 }

@@ -5,11 +5,9 @@ namespace OrleansPim.Silo.Cluster.Placement;
 
 /// <summary>Probes the other members, which finds the silent ones and renews this silo's leases.</summary>
 internal sealed partial class SiloProbe(
-    HomeViews views, SiloAnswers answers, HeldLeases leases, IClusterManifestProvider manifests, IGrainFactory grains, ILocalSiloDetails local,
+    HomeViews views, SiloAnswers answers, HeldLeases leases, MembershipWatch watch, IGrainFactory grains, ILocalSiloDetails local,
     TimeProvider time, ILogger<SiloProbe> logger) : BackgroundService
 {
-    private static readonly GrainInterfaceType Interface = GrainInterfaceType.Create(SiloProbes.Name);
-
     private IReadOnlySet<SiloAddress> _logged = new HashSet<SiloAddress>();
 
     /// <inheritdoc/>
@@ -33,7 +31,10 @@ internal sealed partial class SiloProbe(
     {
         var isBusy = leases.Calls.Advance();
         var peers = views.Members.Where(silo => !silo.Equals(local.SiloAddress)).ToList();
-        var probed = peers.FindAll(HasProbe);
+        watch.SuspendLeases(views.HasOlderMember);
+
+        // A silo of version 0.6.0 would log a warning for every probe. Only the membership finds it dead.
+        var probed = peers.FindAll(silo => views.HasProbe(silo) == true);
         var due = answers.Advance(probed, isBusy);
         var view = views.Current;
         leases.Adopt(view, peers);
@@ -45,9 +46,6 @@ internal sealed partial class SiloProbe(
         foreach (var silo in due)
             ProbeAsync(silo, request).Ignore();
     }
-
-    // A silo of version 0.6.0 would log an error for every probe. It grants no leases, and only the membership finds it dead.
-    private bool HasProbe(SiloAddress silo) => manifests.Current.Silos.GetValueOrDefault(silo)?.Interfaces.ContainsKey(Interface) == true;
 
     private async Task ProbeAsync(SiloAddress silo, LeaseRequest request)
     {

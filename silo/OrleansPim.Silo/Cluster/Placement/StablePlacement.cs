@@ -1,4 +1,3 @@
-using Orleans.Runtime.GrainDirectory;
 using Orleans.Runtime.Placement;
 using Orleans.Services;
 using OrleansPim.Grains.Ledger;
@@ -6,7 +5,7 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Cluster.Placement;
 
-/// <summary>Migrates a subscriber to its <see cref="HomeView">home</see>, and activates any other grain on the silo that received the call.</summary>
+/// <summary>Places a subscriber at its <see cref="HomeView">home</see>, and activates any other grain on the silo that received the call.</summary>
 /// <remarks>
 /// This replaces the director of <see cref="PreferLocalPlacement"/> instead of adding a strategy, because silos of older releases could not resolve a new
 /// strategy or placement filter in the cluster's manifest. Thread-safe.
@@ -14,20 +13,22 @@ namespace OrleansPim.Silo.Cluster.Placement;
 internal sealed class StablePlacement(HomeViews views) : IPlacementDirector
 {
     /// <summary>Adds homes to a silo of a cluster. The placement is also the default, so that a rollout keeps the shared grains on old silos.</summary>
-    public static void AddTo(IServiceCollection services) => services
-        .AddSingleton<SiloAnswers>()
-        .AddSingleton<HomeViews>()
-        .AddSingleton(node => new HeldLeases(AddressOf(node), node.GetRequiredService<TimeProvider>()))
-        .AddSingleton(node => new GrantedLeases(AddressOf(node), node.GetRequiredService<TimeProvider>()))
-        .AddSingleton<IGrainService, ProbeService>()
-        .AddHostedService<SiloProbe>()
-        .AddSingleton<IGrainDirectoryResolver, HomeDirectory>()
-        .AddSingleton<IGrainDirectoryCache, HomeDirectory>()
-        .AddSingleton<LocalSubscribers>()
-        .AddSingleton<IConfigureGrainContextProvider>(node => node.GetRequiredService<LocalSubscribers>())
-        .AddPeriodicJob<SubscriberMover>()
-        .AddSingleton<PlacementStrategy, PreferLocalPlacement>()
-        .AddPlacementDirector<PreferLocalPlacement, StablePlacement>();
+    public static void AddTo(IServiceCollection services)
+    {
+        HomeDirectory.AddTo(services);
+        services
+            .AddSingleton<SiloAnswers>()
+            .AddSingleton<HomeViews>()
+            .AddSingleton(node => new HeldLeases(AddressOf(node), node.GetRequiredService<TimeProvider>()))
+            .AddSingleton(node => new GrantedLeases(AddressOf(node), node.GetRequiredService<TimeProvider>()))
+            .AddSingleton<IGrainService, ProbeService>()
+            .AddHostedService<SiloProbe>()
+            .AddSingleton<LocalSubscribers>()
+            .AddSingleton<IConfigureGrainContextProvider>(node => node.GetRequiredService<LocalSubscribers>())
+            .AddPeriodicJob<SubscriberMover>()
+            .AddSingleton<PlacementStrategy, PreferLocalPlacement>()
+            .AddPlacementDirector<PreferLocalPlacement, StablePlacement>();
+    }
 
     /// <inheritdoc/>
     public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
@@ -37,7 +38,8 @@ internal sealed class StablePlacement(HomeViews views) : IPlacementDirector
         if (target.GrainIdentity.Type == LocalSubscribers.Type)
         {
             var subscriber = target.GrainIdentity.Key.ToString()!;
-            return Task.FromResult(view.HomeOf(subscriber) ?? Homes.Of(subscriber, compatible));
+            var home = view.HomeOf(subscriber);
+            return Task.FromResult(home is not null && compatible.Contains(home) ? home : Homes.Of(subscriber, compatible));
         }
 
         var allowed = Confine(compatible, view);

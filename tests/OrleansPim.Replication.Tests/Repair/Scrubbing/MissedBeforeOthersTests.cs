@@ -124,7 +124,9 @@ public sealed class MissedBeforeOthersTests
         await using var reader = _cluster.NewRegister(Head, _regions);
         await _cluster.DriveAsync(reader.ReadAsync(Stop).AsTask());
 
+        var readAt = _cluster.Time.GetTimestamp();
         Assert.Equal(1, await ScrubAsync());
+        Assert.InRange(_cluster.Time.GetElapsedTime(readAt), TimeSpan.Zero, _cluster.Options.LaneMaximumDelay);
         _cluster.Lose(0);
         Assert.Equal("v1"u8.ToArray(), (await _cluster.DriveAsync(reader.ReadAsync(Stop).AsTask()))!.Payload.ToArray());
     });
