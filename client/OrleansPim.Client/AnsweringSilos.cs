@@ -100,7 +100,7 @@ internal sealed partial class AnsweringSilos(
         {
             var all = _listed;
             _isBeat = !_isBeat;
-            var due = _isBeat ? _reports.Advance([.. all.Select(AddressOf)], losses.Calls.Advance()) : [];
+            var due = _isBeat ? _reports.Advance(HasOlderSilo() ? [] : [.. all.Select(AddressOf)], losses.Calls.Advance()) : [];
             var excluded = _reports.Judge();
             var added = excluded.Except(_excluded).ToList();
             added.ForEach(LogExcluded);
@@ -113,6 +113,9 @@ internal sealed partial class AnsweringSilos(
             return (answering.Count > 0 ? answering : all, due);
         }
     }
+
+    // Such a silo logs an error for each probe. Orleans refreshes a client's manifest once a minute.
+    private bool HasOlderSilo() => services.GetRequiredService<IClusterManifestProvider>().Current.Silos.Values.Any(silo => !SiloProbes.IsIn(silo));
 
     private async Task ProbeAsync(SiloAddress gateway)
     {

@@ -4,15 +4,11 @@ namespace OrleansPim.Client;
 
 /// <summary>Decides from the silos' reports through which silos a client sends no calls, and when it repeats its waiting calls.</summary>
 /// <remarks>
-/// A silo is excluded if (1) most of the others report it silent, until most report that it answers; or (2) it does not answer this client for the longest
-/// time that any silo allows, while another does. The silos adapt their limit to the load, so a slow client excludes none for being slow. Silos are named
-/// by the address at which they accept clients. Not thread-safe.
+/// A silo is excluded while most of the others find it silent. The client's own probes alone exclude nobody: a silo that is still a home keeps its responses
+/// for a client that has disconnected, until that client returns. Silos are named by the address at which they accept clients. Not thread-safe.
 /// </remarks>
 internal sealed class SiloReports
 {
-    /// <summary>For how many beats a silo is excluded that only this client could not reach.</summary>
-    public const int UnreachableBeats = 300;
-
     /// <summary>The most beats between two probes of a silo that cannot report. A silo of version 0.6.0 logs each of them.</summary>
     public const int LongestPause = 600;
 
@@ -51,11 +47,6 @@ internal sealed class SiloReports
         var before = silo.Report?.Answering ?? [];
         _hasLoss |= report is not null && (before.Except(report.Answering).Any() || report.Silent.Except(silo.Report?.Silent ?? []).Any());
         silo.Note(report);
-
-        // A silo that is still starting accepts connections without answering, so the new member may be one that seemed unreachable.
-        var hasJoined = before.Length > 0 && report?.Answering.Except(before).Any() == true;
-        foreach (var excluded in _silos.Values.Where(other => hasJoined && other.IsExcluded))
-            excluded.Exclude(beats: 0);
     }
 
     /// <summary>Whether a silo has stopped routing calls to another one since the last call. The calls that it has passed on there get no response.</summary>
@@ -64,13 +55,9 @@ internal sealed class SiloReports
     /// <summary>Returns the excluded silos.</summary>
     public HashSet<SiloAddress> Judge()
     {
-        var witnesses = _silos.Values.Where(silo => silo is { IsExcluded: false, Report: not null }).ToList();
-        foreach (var silo in _silos.Values)
-        {
-            var isDoubtful = silo.IsExcluded || silo.Probes.Misses > 1 || witnesses.Exists(witness => witness.Report!.Silent.Length > 0);
-            if (isDoubtful)
-                Judge(silo, witnesses.FindAll(witness => witness != silo && !witness.IsExcluded));
-        }
+        var isAnyAccused = _silos.Values.Any(silo => silo.Report?.Silent.Length > 0);
+        foreach (var silo in _silos.Values.Where(silo => isAnyAccused || silo.IsExcluded || silo.Probes.Misses > 1))
+            Judge(silo, [.. _silos.Values.Where(other => other != silo && other.Report is not null)]);
 
         return [.. _silos.Where(silo => silo.Value.IsExcluded).Select(silo => silo.Key)];
     }
@@ -81,22 +68,24 @@ internal sealed class SiloReports
         {
             // A restarted silo has another generation.
             var vouching = others.Count(other => other.Report!.Answering.Any(member => member.Endpoint.Equals(silo.Address?.Endpoint)));
-            var isVouchedFor = silo.Address is null || 2 * vouching > others.Count;
-            if (others.Count == 0 || (silo.Pause == 0 && isVouchedFor))
+            if (others.Count == 0 || 2 * vouching > others.Count)
                 silo.Admit();
             return;
         }
 
-        // Two silos that cannot reach each other accuse each other.
+        // Two silos that cannot reach each other accuse each other, so a single voice counts only if this client misses the silo too.
         var accusing = others.Count(other => other.Report!.Silent.Any(member => member.Equals(silo.Address)));
-        var isAccused = 2 * accusing > others.Count && (others.Count > 1 || silo.Probes.Misses > 1);
-        var isUnreachable = silo.Probes.Misses > ProbeSchedule.MostMisses && others.Exists(other => other.Probes.Misses <= 1);
-        if (isAccused || isUnreachable)
-            silo.Exclude(isAccused ? 0 : UnreachableBeats);
+        var isOverdue = silo.Probes.Misses > ProbeSchedule.MostMisses;
+        var hasMajority = 2 * accusing > others.Count && (others.Count > 1 || silo.Probes.Misses > 1);
+        if (hasMajority || (accusing > 0 && isOverdue))
+            silo.Exclude();
+        else if (isOverdue && silo.Report is null)
+            silo.Note(report: null);
     }
 
     private sealed class Entry
     {
+        private int _pause;
         private int _nextPause = FirstPause;
 
         public ProbeSchedule Probes { get; private set; } = new();
@@ -108,13 +97,11 @@ internal sealed class SiloReports
 
         public bool IsExcluded { get; private set; }
 
-        /// <summary>The beats until it may be admitted, or is probed again.</summary>
-        public int Pause { get; private set; }
-
         public bool Advance(bool isBusy)
         {
-            Pause = Math.Max(0, Pause - 1);
-            return !IsExcluded && Pause == 0 && Probes.Advance(isBusy);
+            _pause = Math.Max(0, _pause - 1);
+            var interval = isBusy ? Report?.Interval ?? 1 : ProbeSchedule.IdleBeats;
+            return !IsExcluded && _pause == 0 && Probes.Advance(interval);
         }
 
         public void Note(SiloReport? report)
@@ -124,21 +111,20 @@ internal sealed class SiloReports
             Probes.NoteAnswer();
             Report = report;
             Address = report?.Silo ?? Address;
-            Pause = report is null ? _nextPause : 0;
+            _pause = report is null ? _nextPause : 0;
             _nextPause = report is null ? Math.Min(2 * _nextPause, LongestPause) : FirstPause;
         }
 
-        public void Exclude(int beats)
+        public void Exclude()
         {
             IsExcluded = true;
-            Pause = beats;
             Report = null;
         }
 
         public void Admit()
         {
             IsExcluded = false;
-            Pause = 0;
+            _pause = 0;
             Probes = new ProbeSchedule();
         }
     }

@@ -1,3 +1,4 @@
+using Orleans.Metadata;
 using Orleans.Services;
 
 namespace OrleansPim.Contracts.Silos;
@@ -25,10 +26,11 @@ internal interface ISiloProbe : IGrainService
 /// <param name="Gateway">The address at which it accepts clients.</param>
 /// <param name="Answering">The members that answer its probes, and itself.</param>
 /// <param name="Silent">The other members.</param>
+/// <param name="Interval">The beats after which a busy client should ask again.</param>
 [GenerateSerializer, Immutable, Alias("pim.SiloReport")]
 internal sealed record SiloReport(
     [property: Id(0)] SiloAddress Silo, [property: Id(1)] SiloAddress Gateway, [property: Id(2)] SiloAddress[] Answering,
-    [property: Id(3)] SiloAddress[] Silent);
+    [property: Id(3)] SiloAddress[] Silent, [property: Id(4)] int Interval);
 
 /// <summary>Addresses the <see cref="ISiloProbe"/> of a silo.</summary>
 internal static class SiloProbes
@@ -37,6 +39,10 @@ internal static class SiloProbes
     public const string Name = "pim.probe";
 
     private static readonly GrainType Type = SystemTargetGrainId.CreateGrainType(Name);
+    private static readonly GrainInterfaceType Interface = GrainInterfaceType.Create(Name);
+
+    /// <summary>Whether the silo with this manifest answers probes.</summary>
+    public static bool IsIn(GrainManifest manifest) => manifest.Interfaces.ContainsKey(Interface);
 
     public static GrainId IdOf(SiloAddress silo) => SystemTargetGrainId.Create(Type, silo).GrainId;
 

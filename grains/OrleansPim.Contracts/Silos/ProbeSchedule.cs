@@ -25,8 +25,9 @@ internal sealed class ProbeSchedule
     public int Misses { get; private set; }
 
     /// <summary>Counts a beat.</summary>
+    /// <param name="interval">The beats from an answer to the next probe.</param>
     /// <returns>Whether the caller must send a probe.</returns>
-    public bool Advance(bool isBusy)
+    public bool Advance(int interval)
     {
         if (Misses > 0)
         {
@@ -35,7 +36,7 @@ internal sealed class ProbeSchedule
         }
 
         _beatsSinceProbe++;
-        if (!isBusy && _beatsSinceProbe < IdleBeats)
+        if (_beatsSinceProbe < interval)
             return false;
         _beatsSinceProbe = 0;
         Misses = 1;

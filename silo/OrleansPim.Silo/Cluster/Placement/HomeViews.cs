@@ -7,8 +7,6 @@ namespace OrleansPim.Silo.Cluster.Placement;
 /// <summary>Keeps this silo's <see cref="HomeView"/> up to date with the membership, the rollout and the probes. Thread-safe.</summary>
 internal sealed class HomeViews(RolloutWatch rollouts, SiloAnswers answers, IClusterMembershipService membership, IClusterManifestProvider manifests)
 {
-    private static readonly GrainInterfaceType Probe = GrainInterfaceType.Create(SiloProbes.Name);
-
     private volatile HomeView? _view;
     private volatile MemberList? _members;
 
@@ -30,7 +28,7 @@ internal sealed class HomeViews(RolloutWatch rollouts, SiloAnswers answers, IClu
     public bool HasOlderMember => ListMembers().HasOlder;
 
     /// <summary>Whether a member answers probes; <see langword="null"/> if its manifest is unknown, as just after it has joined.</summary>
-    public bool? HasProbe(SiloAddress silo) => manifests.Current.Silos.GetValueOrDefault(silo)?.Interfaces.ContainsKey(Probe);
+    public bool? HasProbe(SiloAddress silo) => manifests.Current.Silos.TryGetValue(silo, out var manifest) ? SiloProbes.IsIn(manifest) : null;
 
     private MemberList ListMembers()
     {

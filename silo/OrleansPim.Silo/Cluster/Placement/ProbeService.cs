@@ -5,8 +5,8 @@ namespace OrleansPim.Silo.Cluster.Placement;
 
 /// <summary>Answers the probes of other silos and of clients.</summary>
 internal sealed class ProbeService(
-    HomeViews views, HeldLeases held, GrantedLeases granted, ILocalSiloDetails local, Orleans.Runtime.Silo silo, ILoggerFactory loggers)
-    : GrainService(SiloProbes.IdOf(local.SiloAddress), silo, loggers), ISiloProbe
+    HomeViews views, SiloAnswers answers, HeldLeases held, GrantedLeases granted, ILocalSiloDetails local, Orleans.Runtime.Silo silo,
+    ILoggerFactory loggers) : GrainService(SiloProbes.IdOf(local.SiloAddress), silo, loggers), ISiloProbe
 {
     /// <inheritdoc/>
     public Task<bool> ProbeAsync(SiloAddress asker, ulong view, TimeSpan lease) => Task.FromResult(granted.TryGrant(asker, view, lease, views.Current));
@@ -18,6 +18,6 @@ internal sealed class ProbeService(
         if (isBusy)
             held.Calls.Note();
         var silent = views.Current.Silent;
-        return Task.FromResult(new SiloReport(local.SiloAddress, local.GatewayAddress, [.. views.Members.Except(silent)], [.. silent]));
+        return Task.FromResult(new SiloReport(local.SiloAddress, local.GatewayAddress, [.. views.Members.Except(silent)], [.. silent], answers.Interval));
     }
 }

@@ -5,18 +5,27 @@ namespace OrleansPim.Silo.Cluster.Placement;
 /// <summary>Decides from this silo's probes which other members are <i>silent</i>. A silent silo is still a member, but the home of nobody.</summary>
 /// <remarks>
 /// A wrong verdict only moves subscribers, but under overload that makes the overload worse. So the limit follows the slowest recent answer, a silo that
-/// misses most of the others suspects itself first, and a silent silo returns slowly. Thread-safe, with one caller of <see cref="Advance"/>.
+/// misses most of the others suspects itself first, and a silo that is often silent returns slowly. Thread-safe, with one caller of <see cref="Advance"/>.
 /// </remarks>
 internal sealed class SiloAnswers
 {
     /// <summary>The beats that a silo may miss in a cluster that answers promptly.</summary>
     public const int FewestMisses = 4;
 
-    /// <summary>For how many beats a silent silo must answer before it gets its subscribers back.</summary>
-    public const int BeatsToReturn = 50;
+    /// <summary>For how many beats a silo must answer after its first silence, before it gets its subscribers back.</summary>
+    public const int FewestBeatsToReturn = 5;
+
+    /// <summary>Each further silence doubles those beats, up to this number.</summary>
+    public const int MostBeatsToReturn = 80;
+
+    /// <summary>After this many beats without a silence, the next one counts as the first.</summary>
+    private const int BeatsToForgive = 600;
 
     /// <summary>The limit as a multiple of the slowest recent answer.</summary>
     private const int SlownessFactor = 3;
+
+    /// <summary>The duration of an answer that gives the longest limit.</summary>
+    private const double SlowestBeats = (double)ProbeSchedule.MostMisses / SlownessFactor;
 
     /// <summary>What remains of a slow answer after each beat: half of it after 7 s.</summary>
     private const double Decay = 0.99;
@@ -31,6 +40,9 @@ internal sealed class SiloAnswers
 
     /// <summary>For how long a silo may now fail to answer.</summary>
     public TimeSpan Patience => ProbeSchedule.Beat * AllowedMisses;
+
+    /// <summary>The beats between two probes of a busy silo. A slow cluster probes less often, because probes add to its load.</summary>
+    public int Interval => AllowedMisses / FewestMisses;
 
     private int AllowedMisses => (int)Math.Clamp(SlownessFactor * Volatile.Read(ref _slowestBeats), FewestMisses, ProbeSchedule.MostMisses);
 
@@ -49,8 +61,8 @@ internal sealed class SiloAnswers
             foreach (var silo in peers)
             {
                 if (!_peers.TryGetValue(silo, out var peer))
-                    _peers[silo] = peer = new Peer();
-                if (peer.Probes.Advance(isBusy || peer.IsSilent))
+                    peer = Add(silo);
+                if (peer.Probes.Advance(isBusy || peer.IsSilent ? Interval : ProbeSchedule.IdleBeats))
                     due.Add(silo);
             }
 
@@ -64,10 +76,16 @@ internal sealed class SiloAnswers
     {
         lock (_gate)
         {
-            var beats = Math.Min(duration / ProbeSchedule.Beat, (double)ProbeSchedule.MostMisses / SlownessFactor);
-            _slowestBeats = Math.Max(_slowestBeats, beats);
-            _peers.GetValueOrDefault(silo)?.Probes.NoteAnswer();
+            NoteDelay(duration);
+            _peers.GetValueOrDefault(silo)?.NoteAnswer();
         }
+    }
+
+    /// <summary>Records a delay that shows a shortage of CPU time, such as that of a beat.</summary>
+    public void NoteDelay(TimeSpan delay)
+    {
+        lock (_gate)
+            _slowestBeats = Math.Clamp(delay / ProbeSchedule.Beat, _slowestBeats, SlowestBeats);
     }
 
     /// <summary>Records that a probe could not be delivered, as to a process that has ended.</summary>
@@ -80,6 +98,13 @@ internal sealed class SiloAnswers
         }
     }
 
+    // A new silo compiles code while it serves its first calls, so it counts as having answered slowly.
+    private Peer Add(SiloAddress silo)
+    {
+        _slowestBeats = SlowestBeats;
+        return _peers[silo] = new Peer();
+    }
+
     private void Judge()
     {
         var members = _peers.Count + 1;
@@ -87,11 +112,11 @@ internal sealed class SiloAnswers
         var allowed = 2 * unheard > members ? ProbeSchedule.MostMisses : AllowedMisses;
         foreach (var peer in _peers.Values)
         {
-            var isOverdue = peer.Probes.Misses > (peer.IsSilent ? AllowedMisses : allowed);
+            var isOverdue = peer.IsSilent ? !peer.HasAnswered || peer.Probes.Misses > AllowedMisses : peer.Probes.Misses > allowed;
             if (isOverdue)
                 peer.Suspect();
-            else if (peer.IsSilent)
-                peer.BeatsUntilReturn--;
+            else
+                peer.CountGoodBeat();
         }
 
         Publish();
@@ -106,12 +131,30 @@ internal sealed class SiloAnswers
 
     private sealed class Peer
     {
+        private int _goodBeats = BeatsToForgive;
+        private int _beatsToReturn;
+
         public ProbeSchedule Probes { get; } = new();
 
-        public int BeatsUntilReturn { get; set; }
+        public bool IsSilent => _goodBeats < _beatsToReturn;
 
-        public bool IsSilent => BeatsUntilReturn > 0;
+        /// <summary>Whether it has answered since it was last suspected.</summary>
+        public bool HasAnswered { get; private set; }
 
-        public void Suspect() => BeatsUntilReturn = BeatsToReturn;
+        public void NoteAnswer()
+        {
+            Probes.NoteAnswer();
+            HasAnswered = true;
+        }
+
+        public void CountGoodBeat() => _goodBeats = Math.Min(_goodBeats + 1, BeatsToForgive);
+
+        public void Suspect()
+        {
+            if (!IsSilent)
+                _beatsToReturn = _goodBeats == BeatsToForgive ? FewestBeatsToReturn : Math.Min(2 * _beatsToReturn, MostBeatsToReturn);
+            _goodBeats = 0;
+            HasAnswered = false;
+        }
     }
 }

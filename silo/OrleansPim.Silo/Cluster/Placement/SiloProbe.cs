@@ -14,8 +14,9 @@ internal sealed partial class SiloProbe(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(ProbeSchedule.Beat, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        for (var beatAt = time.GetTimestamp(); await timer.WaitForNextTickAsync(stoppingToken); beatAt = time.GetTimestamp())
         {
+            answers.NoteDelay(time.GetElapsedTime(beatAt) - ProbeSchedule.Beat);
             try
             {
                 Beat();
@@ -38,7 +39,7 @@ internal sealed partial class SiloProbe(
         var due = answers.Advance(probed, isBusy);
         var view = views.Current;
         leases.Adopt(view, peers);
-        LogChanges(view.Silent, peers);
+        LogChanges(view);
 
         // A lease may delay the responses of the silo that grants it, and helps only together with those of all other members.
         var needsLeases = isBusy && probed.Count == peers.Count && view.Silent.Count == 0;
@@ -65,13 +66,14 @@ internal sealed partial class SiloProbe(
         }
     }
 
-    private void LogChanges(IReadOnlySet<SiloAddress> silent, List<SiloAddress> peers)
+    // A silo that stops in order is no longer active when it falls silent.
+    private void LogChanges(HomeView view)
     {
-        foreach (var silo in silent.Except(_logged))
+        foreach (var silo in view.Silent.Except(_logged).Where(view.Plan.Silos.ContainsKey))
             LogSilent(silo);
-        foreach (var silo in _logged.Except(silent).Where(peers.Contains))
+        foreach (var silo in _logged.Except(view.Silent).Where(view.Plan.Silos.ContainsKey))
             LogBack(silo);
-        _logged = silent;
+        _logged = view.Silent;
     }
 
     [LoggerMessage(5577, LogLevel.Debug, "Silo {Silo} did not answer a probe: {Reason}")]

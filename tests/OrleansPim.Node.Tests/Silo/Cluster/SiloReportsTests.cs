@@ -30,7 +30,7 @@ public sealed class SiloReportsTests
         Assert.True(_reports.TakeLoss());
 
         (_members, _views[0], _views[1]) = ([0, 1], [], []);
-        Assert.Equal([2], Beat(2 * SiloReports.UnreachableBeats));
+        Assert.Equal([2], Beat(SiloReports.LongestPause));
         (_members, _views[2]) = ([0, 1, 2], []);
         Assert.Empty(Beat());
     }
@@ -45,6 +45,14 @@ public sealed class SiloReportsTests
     }
 
     [Fact]
+    public void Silos_that_are_judged_after_an_excluded_one_stay()
+    {
+        (_views[1], _views[2]) = ([0], [0]);
+
+        Assert.Equal([0], Beat());
+    }
+
+    [Fact]
     public void Of_two_silos_one_is_excluded_only_if_the_client_misses_it_too()
     {
         (_listed, _members, _views[0], _views[1]) = (2, [0, 1], [1], [0]);
@@ -54,24 +62,20 @@ public sealed class SiloReportsTests
     }
 
     [Fact]
-    public void Silo_that_only_the_client_cannot_reach_is_excluded_for_a_while()
+    public void Silo_that_only_the_client_cannot_reach_stays_connected()
     {
         Beat();
         _views.Remove(2);
-        Assert.Empty(Beat(ProbeSchedule.MostMisses));
-        Assert.Equal([2], Beat());
-        Assert.Equal([2], Beat(SiloReports.UnreachableBeats - 1));
-        Assert.Empty(Beat());
+
+        Assert.Empty(Beat(2 * ProbeSchedule.MostMisses));
     }
 
     [Fact]
-    public void Silo_that_was_slow_to_start_is_admitted_when_it_has_joined()
+    public void Silo_of_a_version_that_never_answers_a_probe_is_not_excluded()
     {
-        _members = [0, 1];
         _views.Remove(2);
-        Assert.Equal([2], Beat(ProbeSchedule.MostMisses + 1));
-        (_members, _views[2]) = ([0, 1, 2], []);
-        Assert.Empty(Beat());
+
+        Assert.All(Enumerable.Range(0, SiloReports.LongestPause), _ => Assert.Empty(Beat()));
     }
 
     [Fact]
@@ -113,7 +117,7 @@ public sealed class SiloReportsTests
             var due = _reports.Advance([.. Enumerable.Range(0, _listed).Select(GatewayOf)], isBusy: true);
             foreach (var (index, silent) in _views.Where(view => due.Contains(GatewayOf(view.Key))))
             {
-                var report = new SiloReport(SiloOf(index), GatewayOf(index), [.. _members.Except(silent).Select(SiloOf)], [.. silent.Select(SiloOf)]);
+                var report = new SiloReport(SiloOf(index), GatewayOf(index), [.. _members.Except(silent).Select(SiloOf)], [.. silent.Select(SiloOf)], 1);
                 _reports.Note(GatewayOf(index), report);
             }
 

@@ -11,19 +11,32 @@ public sealed class SiloAnswersTests
 
     private readonly SiloAnswers _answers = new();
 
-    [Fact]
-    public void Hung_silo_is_silent_after_four_beats_and_returns_after_five_seconds_of_answers()
-    {
-        Beat(SiloAnswers.FewestMisses, Healthy);
-        Assert.Empty(_answers.Silent);
-        Beat(1, Healthy);
-        Assert.Equal([Victim], _answers.Silent);
+    public SiloAnswersTests() => Beat(300, Healthy, Victim);
 
-        _answers.NoteAnswer(Victim, TimeSpan.Zero);
-        Beat(SiloAnswers.BeatsToReturn - 1, Healthy, Victim);
-        Assert.Equal([Victim], _answers.Silent);
-        Beat(1, Healthy, Victim);
-        Assert.Empty(_answers.Silent);
+    [Fact]
+    public void New_member_raises_the_limit_while_it_warms_up()
+    {
+        _answers.Advance([Healthy, Victim, SiloAddress.New(IPAddress.Loopback, 3, 1)], isBusy: true);
+
+        Assert.Equal(ProbeSchedule.Beat * ProbeSchedule.MostMisses, _answers.Patience);
+    }
+
+    [Fact]
+    public void Hung_silo_is_silent_after_four_beats_and_returns_later_each_time()
+    {
+        foreach (var beatsToReturn in (int[])[5, 10, 20, 40, 80, 80])
+        {
+            Beat(SiloAnswers.FewestMisses, Healthy);
+            Assert.Empty(_answers.Silent);
+            Beat(1, Healthy);
+            Assert.Equal([Victim], _answers.Silent);
+
+            _answers.NoteAnswer(Victim, TimeSpan.Zero);
+            Beat(beatsToReturn - 1, Healthy, Victim);
+            Assert.Equal([Victim], _answers.Silent);
+            Beat(1, Healthy, Victim);
+            Assert.Empty(_answers.Silent);
+        }
     }
 
     [Fact]
@@ -34,7 +47,7 @@ public sealed class SiloAnswersTests
         _answers.NoteFailure(Victim);
 
         Assert.Equal([Victim], _answers.Silent);
-        Beat(2 * SiloAnswers.BeatsToReturn, Healthy);
+        Beat(SiloAnswers.MostBeatsToReturn, Healthy);
         Assert.Equal([Victim], _answers.Silent);
     }
 
