@@ -57,18 +57,19 @@ internal sealed class SiloReports
     {
         var isAnyAccused = _silos.Values.Any(silo => silo.Report?.Silent.Length > 0);
         foreach (var silo in _silos.Values.Where(silo => isAnyAccused || silo.IsExcluded || silo.Probes.Misses > 1))
-            Judge(silo, [.. _silos.Values.Where(other => other != silo && other.Report is not null)]);
+            Judge(silo, [.. _silos.Values.Where(other => other != silo && other.HasRecentReport)]);
 
         return [.. _silos.Where(silo => silo.Value.IsExcluded).Select(silo => silo.Key)];
     }
 
     private static void Judge(Entry silo, List<Entry> others)
     {
+        // A restarted silo has another generation.
+        var vouching = others.Count(other => other.Report!.Answering.Any(member => member.Endpoint.Equals(silo.Address?.Endpoint)));
+        var isVouchedFor = 2 * vouching > others.Count;
         if (silo.IsExcluded)
         {
-            // A restarted silo has another generation.
-            var vouching = others.Count(other => other.Report!.Answering.Any(member => member.Endpoint.Equals(silo.Address?.Endpoint)));
-            if (others.Count == 0 || 2 * vouching > others.Count)
+            if (others.Count == 0 || isVouchedFor)
                 silo.Admit();
             return;
         }
@@ -77,7 +78,7 @@ internal sealed class SiloReports
         var accusing = others.Count(other => other.Report!.Silent.Any(member => member.Equals(silo.Address)));
         var isOverdue = silo.Probes.Misses > ProbeSchedule.MostMisses;
         var hasMajority = 2 * accusing > others.Count && (others.Count > 1 || silo.Probes.Misses > 1);
-        if (hasMajority || (accusing > 0 && isOverdue))
+        if (hasMajority || (accusing > 0 && isOverdue && !isVouchedFor))
             silo.Exclude();
         else if (isOverdue && silo.Report is null)
             silo.Note(report: null);
@@ -94,6 +95,8 @@ internal sealed class SiloReports
         public SiloAddress? Address { get; private set; }
 
         public SiloReport? Report { get; private set; }
+
+        public bool HasRecentReport => Report is not null && Probes.Misses <= ProbeSchedule.MostMisses;
 
         public bool IsExcluded { get; private set; }
 

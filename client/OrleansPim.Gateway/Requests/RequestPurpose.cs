@@ -38,6 +38,7 @@ internal static class RequestPurpose
         CallContext.SetForPhotos(IsForPhotos(request));
     }
 
+    // The priority also covers the password check. The throttle on denials limits what a stranger gains by it.
     private static bool RevokesDevice(PathString path) =>
         path.Value?.Split('/') is ["", "api", "v1", "subscribers", _, "devices", _] or ["", "ocs", _, "core", "apppassword"];
 }

@@ -51,12 +51,18 @@ internal sealed class HomeDirectory(HomeViews views, HeldLeases leases, IGrainLo
 
     /// <summary>Accepts an activation on this silo. If a rollout forbids it, names the silo to which Orleans forwards its calls.</summary>
     /// <remarks>Any other call is served here even if this is not its home, because the caller may be unable to receive the home's response.</remarks>
-    public Task<GrainAddress?> Register(GrainAddress address, GrainAddress? previousAddress)
+    public async Task<GrainAddress?> Register(GrainAddress address, GrainAddress? previousAddress)
     {
         var (view, subscriber) = (views.Current, address.GrainId.Key.ToString()!);
+        var shared = Shared;
         if (!view.Forbids(subscriber, address.SiloAddress!))
-            return Shared?.Register(address, previousAddress) ?? Task.FromResult<GrainAddress?>(address);
-        return Task.FromResult<GrainAddress?>(new GrainAddress { GrainId = address.GrainId, SiloAddress = view.HomeOf(subscriber) });
+            return shared is null ? address : await shared.Register(address, previousAddress);
+
+        // An entry of an activation that has ended would send the call back here.
+        var entry = shared is null ? null : await shared.Lookup(address.GrainId);
+        if (entry is not null && (address.SiloAddress!.Equals(entry.SiloAddress) || entry.Matches(previousAddress)))
+            await shared!.Unregister(entry, UnregistrationCause.Force);
+        return new GrainAddress { GrainId = address.GrainId, SiloAddress = view.HomeOf(subscriber) };
     }
 
     public Task<GrainAddress?> Register(GrainAddress address) => Register(address, previousAddress: null);

@@ -25,7 +25,7 @@ internal sealed class HomeViews(RolloutWatch rollouts, SiloAnswers answers, IClu
     public IReadOnlyList<SiloAddress> Members => ListMembers().Silos;
 
     /// <summary>Whether a member runs a version without probes and leases.</summary>
-    public bool HasOlderMember => ListMembers().HasOlder;
+    public bool HasOlderMember => ListMembers().Older.Count > 0;
 
     /// <summary>Whether a member answers probes; <see langword="null"/> if its manifest is unknown, as just after it has joined.</summary>
     public bool? HasProbe(SiloAddress silo) => manifests.Current.Silos.TryGetValue(silo, out var manifest) ? SiloProbes.IsIn(manifest) : null;
@@ -37,8 +37,12 @@ internal sealed class HomeViews(RolloutWatch rollouts, SiloAnswers answers, IClu
             return known;
         var serving = snapshot.Members.Values.Where(member => member.Status is SiloStatus.Active or SiloStatus.ShuttingDown or SiloStatus.Stopping);
         var silos = serving.Select(member => member.SiloAddress).ToList();
-        return _members = new MemberList(snapshot, manifest, silos, silos.Exists(silo => HasProbe(silo) == false));
+
+        // Orleans drops the manifest of a silo that begins to stop.
+        var knownOlder = _members?.Older ?? [];
+        var older = silos.FindAll(silo => HasProbe(silo) == false || knownOlder.Contains(silo));
+        return _members = new MemberList(snapshot, manifest, silos, older);
     }
 
-    private sealed record MemberList(ClusterMembershipSnapshot Snapshot, ClusterManifest Manifest, IReadOnlyList<SiloAddress> Silos, bool HasOlder);
+    private sealed record MemberList(ClusterMembershipSnapshot Snapshot, ClusterManifest Manifest, List<SiloAddress> Silos, List<SiloAddress> Older);
 }
