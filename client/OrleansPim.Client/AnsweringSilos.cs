@@ -104,6 +104,8 @@ internal sealed partial class AnsweringSilos(
             var excluded = _reports.Judge();
             var added = excluded.Except(_excluded).ToList();
             added.ForEach(LogExcluded);
+            foreach (var gateway in _excluded.Except(excluded).Intersect(all.Select(AddressOf)))
+                LogAdmitted(gateway);
             _excluded = excluded;
 
             // Until Orleans has this list, it would send the repeated calls to the excluded silo.
@@ -145,6 +147,9 @@ internal sealed partial class AnsweringSilos(
 
     [LoggerMessage(8004, LogLevel.Debug, "The silo at {Gateway} did not report: {Reason}")]
     private partial void LogNoReport(SiloAddress gateway, string reason);
+
+    [LoggerMessage(8005, LogLevel.Information, "Calls go through the silo at {Gateway} again.")]
+    private partial void LogAdmitted(SiloAddress gateway);
 
     /// <summary>The period that was configured for the other list.</summary>
     internal sealed class ListPeriod

@@ -185,13 +185,22 @@ internal sealed partial class SubscriberGrain
         return true;
     }
 
-    /// <summary>Moves the activation to the silo that placement chooses now. Unless the move is urgent, a busy subscriber stays.</summary>
-    internal void Move(bool isUrgent)
+    /// <summary>Ends the activation, because the subscriber has another home.</summary>
+    /// <remarks>
+    /// A migration to a silo that then hangs would block the subscriber's calls here until that silo is declared dead. So only a held subscriber, which serves
+    /// nothing, migrates with its mark.
+    /// </remarks>
+    /// <param name="isUrgent">Whether a busy subscriber leaves too.</param>
+    /// <param name="isRegistered">Whether callers find it through Orleans' directory, whose entry only a migration moves.</param>
+    internal void Move(bool isUrgent, bool isRegistered)
     {
         if (!isUrgent && (_calls > _wait.Waiting || !Deliveries.IsCompleted))
             return;
         _wait.End();
-        MigrateOnIdle();
+        if (isRegistered || _ledger.Hold is not null)
+            MigrateOnIdle();
+        else
+            DeactivateOnIdle();
     }
 
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Orleans.Core.Internal;
 using OrleansPim.Client.Administration;
@@ -18,10 +19,11 @@ internal static class FaultEndpoints
 {
     public static void MapFaults(this IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/faults", (FaultInjector injector, ClockFault clock, DrillNotice notice) => TypedResults.Ok(
+        routes.MapGet("/faults", (FaultInjector injector, ClockFault clock, PartitionFault partition, DrillNotice notice) => TypedResults.Ok(
             new FaultsReport(injector.IsAllowed, [.. injector.Faults.Select(fault => Report(injector, fault))])
             {
                 ClockOffsetSeconds = clock.Offset.TotalSeconds,
+                IsPartitioned = partition.IsActive,
                 Drill = notice.Name,
             })).Needs(OperatorRole.Viewer);
         routes.MapPost("/faults/{region}", InjectAsync).NeedsToAct(OperatorRole.Operator);
@@ -74,12 +76,14 @@ internal static class FaultEndpoints
             return TypedResults.NoContent();
         });
 
-    private static Task<IResult> PartitionAsync(int seconds, FaultInjector injector, PartitionFault partition, AdminRequest admin) =>
+    private static Task<IResult> PartitionAsync(string? seconds, FaultInjector injector, PartitionFault partition, AdminRequest admin) =>
         admin.RunAsync(new ActionKind("cut this silo off from the other silos"), () =>
         {
             if (!injector.IsAllowed)
                 return NotAllowed();
-            partition.Inject(TimeSpan.FromSeconds(seconds));
+            if (!int.TryParse(seconds, CultureInfo.InvariantCulture, out var duration))
+                throw new InvalidException(InvalidReason.Argument, "The parameter 'seconds' must be a whole number, as in /admin/partition?seconds=3.");
+            partition.Inject(TimeSpan.FromSeconds(duration));
             return TypedResults.NoContent();
         });
 

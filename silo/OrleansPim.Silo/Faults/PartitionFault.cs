@@ -20,6 +20,8 @@ internal sealed partial class PartitionFault : IDisposable
         _timer = time.CreateTimer(_ => Heal(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
+    public bool IsActive => _end is not null;
+
     private Task Healed => _end?.Task ?? Task.CompletedTask;
 
     /// <summary>Lets the fault reach a silo's connections with other silos.</summary>

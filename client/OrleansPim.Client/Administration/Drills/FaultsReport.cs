@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansPim.Client.Administration;
 
 /// <summary>The injected faults that are active.</summary>
@@ -7,6 +9,10 @@ public sealed record FaultsReport(bool Allowed, IReadOnlyList<FaultReport> Fault
 {
     /// <summary>Gets the skew of the node's clock in seconds, or 0 if it is not skewed.</summary>
     public double ClockOffsetSeconds { get; init; }
+
+    /// <summary>Gets a value indicating whether a fault cuts the silo off from the other silos. JSON has it only then.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPartitioned { get; init; }
 
     /// <summary>Gets the name of the running drill, or <see langword="null"/> if there is none.</summary>
     public string? Drill { get; init; }

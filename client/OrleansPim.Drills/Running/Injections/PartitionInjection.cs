@@ -12,16 +12,14 @@ internal sealed class PartitionInjection(DrillInjection injection, DrillSilo sil
     private const int GraceSeconds = 15;
 
     private bool _isInjected;
-    private double? _seconds;
+    private bool _answers;
 
     public IReadOnlyList<string> Targets => [silo.Name];
 
     public InjectionFindings Findings => new(0, 0, false,
     [
-        new DrillCheck(
-            "the partitioned silo rejoins or is replaced",
-            _seconds is not null,
-            _seconds is { } seconds ? $"ready {seconds:0.0} s after the end of the fault" : "no response"),
+        // It reports no time, because a silo that was declared dead still answers for a moment.
+        new DrillCheck("the partitioned silo or its replacement answers", _answers, _answers ? "it answers" : "no response"),
     ]);
 
     public async Task BreakAsync(int pulse, CancellationToken cancellationToken)
@@ -47,6 +45,6 @@ internal sealed class PartitionInjection(DrillInjection injection, DrillSilo sil
             say($"could not end the partition of {silo.Name}; it ends when the silo restarts, or expires automatically: {exception.Message}");
         }
 
-        _seconds = await back.AwaitAsync(silo.Name, former: null, say).ConfigureAwait(false);
+        _answers = await back.AwaitAsync(silo.Name, former: null, say).ConfigureAwait(false) is not null;
     }
 }

@@ -1,31 +1,27 @@
 using OrleansPim.Contracts.Silos;
 using OrleansPim.Grains.Ledger;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Cluster.Placement;
 
 /// <summary>Probes the other members, which finds the silent ones and renews this silo's leases.</summary>
 internal sealed partial class SiloProbe(
     HomeViews views, SiloAnswers answers, HeldLeases leases, MembershipWatch watch, IGrainFactory grains, ILocalSiloDetails local,
-    TimeProvider time, ILogger<SiloProbe> logger) : BackgroundService
+    TimeProvider time, ILogger<SiloProbe> logger) : IPeriodicJob
 {
     private IReadOnlySet<SiloAddress> _logged = new HashSet<SiloAddress>();
+    private long? _beatAt;
+
+    public TimeSpan Period => ProbeSchedule.Beat;
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(ProbeSchedule.Beat, time);
-        for (var beatAt = time.GetTimestamp(); await timer.WaitForNextTickAsync(stoppingToken); beatAt = time.GetTimestamp())
-        {
-            answers.NoteDelay(time.GetElapsedTime(beatAt) - ProbeSchedule.Beat);
-            try
-            {
-                Beat();
-            }
-            catch (OutOfMemoryException)
-            {
-                // A failed background service ends the host. The next beat starts afresh, and until then the leases run out.
-            }
-        }
+        var now = time.GetTimestamp();
+        answers.NoteDelay(time.GetElapsedTime(_beatAt ?? now, now) - Period);
+        _beatAt = now;
+        Beat();
+        return Task.CompletedTask;
     }
 
     private void Beat()

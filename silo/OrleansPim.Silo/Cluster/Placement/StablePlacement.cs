@@ -22,7 +22,7 @@ internal sealed class StablePlacement(HomeViews views) : IPlacementDirector
             .AddSingleton(node => new HeldLeases(AddressOf(node), node.GetRequiredService<TimeProvider>()))
             .AddSingleton(node => new GrantedLeases(AddressOf(node), node.GetRequiredService<TimeProvider>()))
             .AddSingleton<IGrainService, ProbeService>()
-            .AddHostedService<SiloProbe>()
+            .AddPeriodicJob<SiloProbe>()
             .AddSingleton<LocalSubscribers>()
             .AddSingleton<IConfigureGrainContextProvider>(node => node.GetRequiredService<LocalSubscribers>())
             .AddPeriodicJob<SubscriberMover>()

@@ -3,7 +3,7 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Cluster.Placement;
 
-/// <summary>Migrates the activations on this silo whose home is another one. That ends their long polls and background work here.</summary>
+/// <summary>Ends the activations on this silo whose home is another one, and so their long polls and background work here.</summary>
 /// <remarks>Subscribers leave at once where a rollout forbids them. Others leave slowly and only while they are idle, so that no call fails.</remarks>
 internal sealed class SubscriberMover(LocalSubscribers subscribers, HomeViews views, ILocalSiloDetails silo) : IPeriodicJob
 {
@@ -41,8 +41,8 @@ internal sealed class SubscriberMover(LocalSubscribers subscribers, HomeViews vi
 
     private static string KeyOf(IGrainContext context) => context.GrainId.Key.ToString()!;
 
-    private static void Move(IGrainContext context, bool isUrgent) =>
-        context.Scheduler.QueueAction(() => (context.GrainInstance as SubscriberGrain)?.Move(isUrgent));
+    private void Move(IGrainContext context, bool isUrgent) =>
+        context.Scheduler.QueueAction(() => (context.GrainInstance as SubscriberGrain)?.Move(isUrgent, isRegistered: views.HasOlderMember));
 
     private bool IsAway(HomeView view, IGrainContext context) => view.HomeOf(KeyOf(context)) is { } home && !home.Equals(silo.SiloAddress);
 }

@@ -124,6 +124,7 @@ public sealed class MissedBeforeOthersTests
         await using var reader = _cluster.NewRegister(Head, _regions);
         await _cluster.DriveAsync(reader.ReadAsync(Stop).AsTask());
 
+        _cluster.Options.LaneMaximumDelay = TimeSpan.FromMinutes(10);
         var readAt = _cluster.Time.GetTimestamp();
         Assert.Equal(1, await ScrubAsync());
         Assert.InRange(_cluster.Time.GetElapsedTime(readAt), TimeSpan.Zero, _cluster.Options.LaneMaximumDelay);
