@@ -90,7 +90,8 @@ public sealed class LateSiloTests
 
         await host.StartAsync(Stop).WaitAsync(Eventually.Deadline, Stop);
 
-        Assert.IsType<QuorumGatewayList>(host.Services.GetRequiredService<IGatewayListProvider>());
+        var wrapped = Assert.Single(host.Services.GetKeyedServices<IGatewayListProvider>(KeyedService.AnyKey));
+        Assert.IsType<QuorumGatewayList>(wrapped);
         Assert.Equal("east", host.Services.GetRequiredService<IOptions<ClusterOptions>>().Value.ClusterId);
         await host.StopAsync(Stop).WaitAsync(Eventually.Deadline, Stop);
     }
