@@ -100,7 +100,7 @@ internal sealed partial class AnsweringSilos(
         {
             var all = _listed;
             _isBeat = !_isBeat;
-            var due = _isBeat ? _reports.Advance(HasOlderSilo() ? [] : [.. all.Select(AddressOf)], losses.Calls.Advance()) : [];
+            var due = _isBeat ? CountBeat(all) : [];
             var excluded = _reports.Judge();
             var added = excluded.Except(_excluded).ToList();
             added.ForEach(LogExcluded);
@@ -114,6 +114,13 @@ internal sealed partial class AnsweringSilos(
             var answering = all.Where(silo => !excluded.Contains(AddressOf(silo))).ToList();
             return (answering.Count > 0 ? answering : all, due);
         }
+    }
+
+    private List<SiloAddress> CountBeat(IList<Uri> all)
+    {
+        var isBusy = losses.Calls.Advance();
+        HashSet<SiloAddress> probed = HasOlderSilo() ? [] : [.. all.Select(AddressOf)];
+        return _reports.Advance(probed, isBusy);
     }
 
     // Such a silo logs an error for each probe. Orleans refreshes a client's manifest once a minute.

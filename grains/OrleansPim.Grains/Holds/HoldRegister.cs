@@ -70,10 +70,16 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
     /// <param name="cancellationToken">Stops the wait.</param>
     public async ValueTask<HoldEvidence?> FindHoldAsync(SubscriberId subscriber, long notBefore, CancellationToken cancellationToken)
     {
-        if (Volatile.Read(ref _readAt) < notBefore && !_isFailing)
-            await ReadAgainAsync(notBefore, cancellationToken);
+        await RenewCopyAsync(notBefore, cancellationToken);
         await EnsureCopyAsync(cancellationToken);
         return _copy?.Holds.GetValueOrDefault(subscriber.Value);
+    }
+
+    /// <summary>Reads the register, unless a read has begun since a timestamp, or the refreshes fail.</summary>
+    public async ValueTask RenewCopyAsync(long notBefore, CancellationToken cancellationToken)
+    {
+        if (Volatile.Read(ref _readAt) < notBefore && !_isFailing)
+            await ReadAgainAsync(notBefore, cancellationToken);
     }
 
     /// <summary>Stores a hold, together with those of concurrent calls. If that fails, the refreshes try again.</summary>

@@ -24,6 +24,9 @@ internal sealed class HeldLeases(SiloAddress self, TimeProvider time)
     /// <summary>The calls for which leases are needed.</summary>
     public RecentCalls Calls { get; } = new();
 
+    /// <summary>Whether this silo now has a lease from every other member.</summary>
+    public bool HasRun => time.GetTimestamp() < _run.End;
+
     /// <summary>Sets the view and the other members. If either has changed, all leases are dropped.</summary>
     public void Adopt(IHomeView view, IReadOnlyCollection<SiloAddress> peers)
     {

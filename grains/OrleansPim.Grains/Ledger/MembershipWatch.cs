@@ -15,7 +15,7 @@ internal sealed class MembershipWatch(TimeProvider time, HeldLeases? held = null
     public static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(10);
 
     /// <summary>How old the copy of the stored holds may be on a silo without leases. A round trip for each call would slow every failover.</summary>
-    public static readonly TimeSpan HoldLag = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan HoldLag = TimeSpan.FromSeconds(2);
 
     private const long Never = long.MinValue;
 

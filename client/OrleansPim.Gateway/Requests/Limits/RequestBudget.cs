@@ -187,7 +187,10 @@ internal sealed class RequestBudget : IReadMemory, IDisposable
 
     private async ValueTask AdmitAsync(CpuPayer payer)
     {
-        if (CallContext.CurrentPurpose == CallPurpose.Revocation || await _limits.Cpu.TryAdmitAsync(_cpu, payer, LongestCpuWait, _http.RequestAborted))
+        if (CallContext.CurrentPurpose == CallPurpose.Revocation)
+            return;
+        var isAdmitted = await _limits.Cpu.TryAdmitAsync(_cpu, payer, LongestCpuWait, _http.RequestAborted);
+        if (isAdmitted)
             return;
         _limits.CpuTime.Refusals.Add(Exceeded.Share);
         var message = $"Your requests have reached the limit {_limits.CpuTime.Name}. Your data is safe. Please send fewer at once.";

@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Subscribers;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Cluster.Placement;
@@ -5,7 +6,7 @@ namespace OrleansPim.Silo.Cluster.Placement;
 /// <summary>Registers this silo's subscribers in Orleans' directory again after each change of the members, while a silo of version 0.6.0 is one.</summary>
 /// <remarks>
 /// An activation has no entry if it is older than that silo, or if the silo with its entry has left. Orleans repairs that only for grains without a custom
-/// directory. An activation that finds another one registered ends.
+/// directory. An activation that finds another one registered ends, with its long polls.
 /// </remarks>
 internal sealed class DirectoryRefresh(LocalSubscribers subscribers, HomeViews views, HomeDirectory directory) : IPeriodicJob
 {
@@ -41,6 +42,6 @@ internal sealed class DirectoryRefresh(LocalSubscribers subscribers, HomeViews v
     {
         var registered = await directory.Register(activation.Address);
         if (registered is not null && !registered.Matches(activation.Address))
-            activation.Deactivate(new DeactivationReason(DeactivationReasonCode.DuplicateActivation, "Another activation is registered."));
+            activation.Scheduler.QueueAction(() => (activation.GrainInstance as SubscriberGrain)?.Move(isUrgent: true, isRegistered: false));
     }
 }

@@ -43,8 +43,14 @@ internal sealed class HomeView : IHomeView
 
     /// <summary>Whether a rollout forbids a silo to serve a subscriber.</summary>
     /// <remarks>An old silo may serve anybody, so a subscriber has a host even while two silos have different plans.</remarks>
-    public bool Forbids(string subscriber, SiloAddress silo) =>
-        Plan.IsConfining && Plan.Rollout.Id != Guid.Empty && Plan.Silos.ContainsKey(silo) && !Plan.IsOld(silo) && Plan.IsMisplaced(subscriber, silo);
+    public bool Forbids(string subscriber, SiloAddress silo)
+    {
+        var hasRollout = Plan.IsConfining && Plan.Rollout.Id != Guid.Empty;
+        if (!hasRollout)
+            return false;
+        var isNewSilo = Plan.Silos.ContainsKey(silo) && !Plan.IsOld(silo);
+        return isNewSilo && Plan.IsMisplaced(subscriber, silo);
+    }
 
     // Silos of different versions compare this text, so a change of its format only makes them grant each other no leases.
     private string Describe()

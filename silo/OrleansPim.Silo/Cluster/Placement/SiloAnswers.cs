@@ -21,19 +21,21 @@ internal sealed class SiloAnswers
     /// <summary>After this many beats without a silence, the next one counts as the first.</summary>
     private const int BeatsToForgive = 600;
 
-    /// <summary>The limit as a multiple of the slowest recent answer.</summary>
-    private const int SlownessFactor = 3;
+    /// <summary>The limit as a multiple of the square of the slowest recent answer, both in beats.</summary>
+    /// <remarks>It is the square because the delays of a process without CPU time vary widely.</remarks>
+    private const int SlownessFactor = 2;
 
-    /// <summary>The duration of an answer that gives the longest limit.</summary>
-    private const double SlowestBeats = (double)ProbeSchedule.MostMisses / SlownessFactor;
-
-    /// <summary>What remains of a slow answer after each beat: half of it after 7 s.</summary>
+    /// <summary>What remains of a raised limit after each beat: half of it after 7 s.</summary>
     private const double Decay = 0.99;
+
+    /// <summary>For how many beats the longest limit stays after a delay that needed it. A shorter one would cost a starved silo its leases.</summary>
+    private const int StarvedBeats = 300;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<SiloAddress, Peer> _peers = [];
     private volatile HashSet<SiloAddress> _silent = [];
-    private double _slowestBeats;
+    private double _limitBeats;
+    private int _beatsUntilDecay;
 
     /// <summary>The silent silos. The set is replaced when it changes.</summary>
     public IReadOnlySet<SiloAddress> Silent => _silent;
@@ -44,7 +46,7 @@ internal sealed class SiloAnswers
     /// <summary>The beats between two probes of a busy silo. A slow cluster probes less often, because probes add to its load.</summary>
     public int Interval => AllowedMisses / FewestMisses;
 
-    private int AllowedMisses => (int)Math.Clamp(SlownessFactor * Volatile.Read(ref _slowestBeats), FewestMisses, ProbeSchedule.MostMisses);
+    private int AllowedMisses => Math.Max(FewestMisses, (int)Volatile.Read(ref _limitBeats));
 
     /// <summary>Counts a beat.</summary>
     /// <param name="peers">The other members that can be probed.</param>
@@ -54,7 +56,10 @@ internal sealed class SiloAnswers
     {
         lock (_gate)
         {
-            _slowestBeats *= Decay;
+            if (_beatsUntilDecay > 0)
+                _beatsUntilDecay--;
+            else
+                _limitBeats *= Decay;
             foreach (var gone in _peers.Keys.Except(peers).ToList())
                 _peers.Remove(gone);
             var due = new List<SiloAddress>();
@@ -84,8 +89,14 @@ internal sealed class SiloAnswers
     /// <summary>Records a delay that shows a shortage of CPU time, such as that of a beat.</summary>
     public void NoteDelay(TimeSpan delay)
     {
+        var beats = Math.Max(0, delay / ProbeSchedule.Beat);
+        var needed = SlownessFactor * beats * beats;
         lock (_gate)
-            _slowestBeats = Math.Clamp(delay / ProbeSchedule.Beat, _slowestBeats, SlowestBeats);
+        {
+            _limitBeats = Math.Clamp(needed, _limitBeats, ProbeSchedule.MostMisses);
+            if (needed >= ProbeSchedule.MostMisses)
+                _beatsUntilDecay = StarvedBeats;
+        }
     }
 
     /// <summary>Records that a probe could not be delivered, as to a process that has ended.</summary>
@@ -101,7 +112,7 @@ internal sealed class SiloAnswers
     // A new silo compiles code while it serves its first calls, so it counts as having answered slowly.
     private Peer Add(SiloAddress silo)
     {
-        _slowestBeats = SlowestBeats;
+        _limitBeats = ProbeSchedule.MostMisses;
         return _peers[silo] = new Peer();
     }
 
@@ -112,8 +123,9 @@ internal sealed class SiloAnswers
         var allowed = 2 * unheard > members ? ProbeSchedule.MostMisses : AllowedMisses;
         foreach (var peer in _peers.Values)
         {
-            var isOverdue = peer.IsSilent ? !peer.HasAnswered || peer.Probes.Misses > AllowedMisses : peer.Probes.Misses > allowed;
-            if (isOverdue)
+            var isStillSilent = peer.IsSilent && !peer.HasAnswered;
+            var limit = peer.IsSilent ? AllowedMisses : allowed;
+            if (isStillSilent || peer.Probes.Misses > limit)
                 peer.Suspect();
             else
                 peer.CountGoodBeat();

@@ -23,6 +23,7 @@ internal sealed class StablePlacement(HomeViews views) : IPlacementDirector
             .AddSingleton(node => new GrantedLeases(AddressOf(node), node.GetRequiredService<TimeProvider>()))
             .AddSingleton<IGrainService, ProbeService>()
             .AddPeriodicJob<SiloProbe>()
+            .AddPeriodicJob<HoldPrefetch>()
             .AddSingleton<LocalSubscribers>()
             .AddSingleton<IConfigureGrainContextProvider>(node => node.GetRequiredService<LocalSubscribers>())
             .AddPeriodicJob<SubscriberMover>()

@@ -59,8 +59,18 @@ public sealed class SiloAnswersTests
         Assert.Empty(_answers.Silent);
 
         _answers.NoteAnswer(Victim, TimeSpan.Zero);
-        Beat(200, Healthy, Victim);
+        Beat(250, Healthy, Victim);
+        Assert.Equal(ProbeSchedule.Beat * ProbeSchedule.MostMisses, _answers.Patience);
+        Beat(250, Healthy, Victim);
         Assert.Equal(ProbeSchedule.Beat * SiloAnswers.FewestMisses, _answers.Patience);
+    }
+
+    [Theory, InlineData(100, 4), InlineData(200, 8), InlineData(400, 30)]
+    public void Limit_grows_faster_than_the_delay(int milliseconds, int beats)
+    {
+        _answers.NoteDelay(TimeSpan.FromMilliseconds(milliseconds));
+
+        Assert.Equal(ProbeSchedule.Beat * beats, _answers.Patience);
     }
 
     [Fact]
