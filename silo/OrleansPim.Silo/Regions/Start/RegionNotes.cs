@@ -23,6 +23,8 @@ internal sealed partial class RegionNotes(
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
     private readonly string _path = NodeFiles.RegionNotes(options);
+    private DeploymentSighting? _noted;
+    private bool _isLoaded;
     private bool _isCompared;
     private bool _hasFailed;
 
@@ -56,12 +58,21 @@ internal sealed partial class RegionNotes(
         }
     }
 
+    /// <summary>Reads the saved mark, once. Call it before the first inspection: a silo that shares the folder may save a newer one later.</summary>
+    public void Load()
+    {
+        if (!_isLoaded && options.Role.HoldsLedgers())
+            _noted = Read();
+        _isLoaded = true;
+    }
+
     /// <summary>Compares the regions with the saved mark if a quorum votes. It must run before any subscriber is served.</summary>
     public async Task CompareAsync(CancellationToken cancellationToken)
     {
         while (!_isCompared && options.Role.HoldsLedgers() && recoverer.See() is { } now)
         {
-            if (Read() is not { } noted || !noted.IsAheadOf(now, regions.Quorum.Size))
+            Load();
+            if (_noted is not { } noted || !noted.IsAheadOf(now, regions.Quorum.Size))
             {
                 _isCompared = true;
                 return;

@@ -13,6 +13,7 @@ internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor sup
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var said = "";
+        notes.Load();
         await supervisor.InspectAsync(cancellationToken);
         while (!supervisor.HasQuorum || IsRestored)
         {

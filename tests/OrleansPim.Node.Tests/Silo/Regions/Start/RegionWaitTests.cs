@@ -41,4 +41,22 @@ public sealed class RegionWaitTests
 
         Assert.True(restore.Supervisor.Configuration!.Version >= trial.Cluster.Time.GetUtcNow().ToUnixTimeSeconds() - 60);
     }
+
+    [Fact]
+    public async Task Mark_that_another_silo_saves_during_the_inspection_begins_no_recovery()
+    {
+        var trial = new RecoveryTrial();
+        await trial.FormAsync();
+        var silo = await trial.StartAsync(Stop);
+        using var folder = new TemporaryFolder();
+        var options = new NodeOptions { Role = NodeRole.Silo, DataPath = folder.Path };
+        var notes = new RegionNotes(silo.Recoverer, silo.Regions, options, trial.Cluster.Time, NullLogger<RegionNotes>.Instance);
+        var seen = silo.Recoverer.See()!;
+
+        notes.Load();
+        RegionNotes.RestoreFile(NodeFiles.RegionNotes(options), seen.Deployment, seen.Version + 1);
+        await trial.Cluster.DriveAsync(notes.CompareAsync(Stop));
+
+        Assert.Null(silo.Regions.Recovery);
+    }
 }
