@@ -7,7 +7,7 @@ install_debian_packages() {
     local package missing=()
     local packages=(bsdutils ca-certificates cadaver chromium chromium-headless-shell curl dbus dovecot-imapd evolution-data-server gcc gir1.2-ebook-1.2
         gir1.2-ecal-2.0 git iproute2 jq khal khard libc6-dev libfaketime libheif1 litmus nextcloud-desktop-cmd openssl postfix procps prometheus python3
-        python3-gi sqlite3 thunderbird vdirsyncer)
+        python3-gi sqlite3 systemd thunderbird vdirsyncer)
     for package in "${packages[@]}"; do
         dpkg-query --show --showformat='${db:Status-Status}' "$package" 2>/dev/null | grep -qx installed || missing+=("$package")
     done
@@ -39,6 +39,7 @@ install_other_programs() {
 
     conda_forge s3 seaweedfs=4.18 minio-server=2025.01.20.14.49.07
     conda_forge kubernetes kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd
+    conda_forge helm kubernetes-helm=4.2.0
     conda_forge rclone rclone=1.73.3
     conda_forge actionlint actionlint=1.7.12
 }

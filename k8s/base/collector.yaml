@@ -1,3 +1,11 @@
+# Generated from the Helm chart by k8s/scripts/generate.sh.
+# The identities with delete permission trust this service account.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: orleanspim-collector
+automountServiceAccountToken: false
+---
 # Runs `pim gc` once a day. Regular silos may not delete blobs, so a separate silo with delete permission joins for the duration of the job.
 apiVersion: batch/v1
 kind: CronJob
@@ -29,13 +37,14 @@ spec:
             prometheus.io/path: /metrics
         spec:
           serviceAccountName: orleanspim-collector
-          automountServiceAccountToken: false
           restartPolicy: Never
           terminationGracePeriodSeconds: 45
+          automountServiceAccountToken: false
           securityContext:
             runAsNonRoot: true
             runAsUser: 1654
             runAsGroup: 1654
+            fsGroup: 1654
             seccompProfile:
               type: RuntimeDefault
           initContainers:
@@ -73,11 +82,11 @@ spec:
                 failureThreshold: 120
               # As for other silos, because it serves a share of the subscribers while it runs.
               resources:
+                limits:
+                  memory: 2Gi
                 requests:
                   cpu: 500m
                   memory: 1Gi
-                limits:
-                  memory: 2Gi
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
@@ -119,7 +128,7 @@ spec:
                 - name: temporary
                   mountPath: /tmp
           volumes:
-            # Mounted as for silos, but with credentials that may delete.
+            # One file for each store that has no identity. A new credential needs no restart.
             - name: credentials
               secret:
                 secretName: orleanspim-collector-credentials
@@ -128,10 +137,3 @@ spec:
               emptyDir:
                 medium: Memory
                 sizeLimit: 64Mi
----
-# The managed identities with delete permission trust this service account.
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: orleanspim-collector
-automountServiceAccountToken: false

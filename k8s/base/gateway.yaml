@@ -1,3 +1,28 @@
+# Generated from the Helm chart by k8s/scripts/generate.sh.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: orleanspim-gateway
+spec:
+  minAvailable: 1
+  # A pod that is not ready serves no requests, so it must not block a node drain.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: gateway
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: orleanspim-gateway
+spec:
+  selector:
+    app.kubernetes.io/name: gateway
+  ports:
+    - name: http
+      port: 80
+      targetPort: http
+---
 # The gateway faces the internet, so it has no region credentials and no operator token.
 apiVersion: apps/v1
 kind: Deployment
@@ -27,8 +52,8 @@ spec:
         prometheus.io/path: /metrics
     spec:
       priorityClassName: orleanspim
-      automountServiceAccountToken: false
       terminationGracePeriodSeconds: 45
+      automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 1654
@@ -36,7 +61,7 @@ spec:
         fsGroup: 1654
         seccompProfile:
           type: RuntimeDefault
-      # Spread the pods over machines and zones where possible.
+      # Spreads the pods over machines, and over zones where possible.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -72,7 +97,7 @@ spec:
               containerPort: 8080
             - name: admin
               containerPort: 8081
-          # Liveness: depends on no store and no other process.
+          # Liveness depends on no store and no other process.
           livenessProbe:
             httpGet:
               path: /health/live
@@ -95,18 +120,17 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 2
-          # Give callers time to learn that this pod is terminating before it drains.
+          # Callers need time to learn that this pod is terminating before it drains.
           lifecycle:
             preStop:
               sleep:
                 seconds: 10
-          # Sized for 100,000 subscribers; see docs/deploy/kubernetes.md.
           resources:
+            limits:
+              memory: 2Gi
             requests:
               cpu: 500m
               memory: 1Gi
-            limits:
-              memory: 2Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -121,27 +145,3 @@ spec:
         - name: temporary
           emptyDir:
             sizeLimit: 8Gi
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: orleanspim-gateway
-spec:
-  minAvailable: 1
-  # A pod that is not ready serves no requests, so it must not block a node drain.
-  unhealthyPodEvictionPolicy: AlwaysAllow
-  selector:
-    matchLabels:
-      app.kubernetes.io/name: gateway
----
-apiVersion: v1
-kind: Service
-metadata:
-  name: orleanspim-gateway
-spec:
-  selector:
-    app.kubernetes.io/name: gateway
-  ports:
-    - name: http
-      port: 80
-      targetPort: http

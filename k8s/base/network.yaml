@@ -1,4 +1,5 @@
-# Deny all traffic except as allowed below. The component ../outbound also allows mail, push messages and external calendars.
+# Generated from the Helm chart by k8s/scripts/generate.sh.
+# Deny all traffic except as allowed below. The policy orleanspim-outbound also allows mail, push messages and external calendars.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -83,7 +84,7 @@ spec:
       ports:
         - port: 30000
           protocol: TCP
-    # Operators and Prometheus, from namespaces that are labelled for it.
+    # Operators and Prometheus.
     - from:
         - namespaceSelector:
             matchLabels:
@@ -120,7 +121,7 @@ spec:
     - Ingress
     - Egress
   ingress:
-    # From the proxy, in the namespace labelled for it. The client address that it forwards is trusted.
+    # From the proxy. The client address that it forwards is trusted.
     - from:
         - namespaceSelector:
             matchLabels:

@@ -1,4 +1,20 @@
-# Ingress for phones (Gateway API). Each overlay sets its host and class; the Secret orleanspim-tls holds the host's certificate.
+# Generated from the Helm chart by k8s/scripts/generate.sh.
+# Envoy Gateway allows 1,024 connections for each route by default. With another controller, omit this object and set its equivalent.
+apiVersion: gateway.envoyproxy.io/v1alpha1
+kind: BackendTrafficPolicy
+metadata:
+  name: orleanspim-events
+spec:
+  targetRefs:
+    - group: gateway.networking.k8s.io
+      kind: HTTPRoute
+      name: orleanspim-events
+  # Each gateway accepts 10,000 streams.
+  circuitBreaker:
+    maxConnections: 20000
+    maxParallelRequests: 20000
+---
+# Ingress for phones (Gateway API).
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -51,18 +67,3 @@ spec:
           port: 80
       timeouts:
         request: 0s
----
-# Envoy Gateway allows 1,024 connections for each route by default. With another controller, delete this object and set its equivalent.
-apiVersion: gateway.envoyproxy.io/v1alpha1
-kind: BackendTrafficPolicy
-metadata:
-  name: orleanspim-events
-spec:
-  targetRefs:
-    - group: gateway.networking.k8s.io
-      kind: HTTPRoute
-      name: orleanspim-events
-  # Two gateways with 10,000 streams each.
-  circuitBreaker:
-    maxConnections: 20000
-    maxParallelRequests: 20000

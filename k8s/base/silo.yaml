@@ -1,9 +1,60 @@
+# Generated from the Helm chart by k8s/scripts/generate.sh.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: orleanspim-silo
+spec:
+  minAvailable: 2
+  # A pod that is not ready serves no requests, so it must not block a node drain.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: silo
+---
+# The identities of the regions trust this service account.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: orleanspim-silo
+automountServiceAccountToken: false
+---
+# Gateways discover silos through this service.
+apiVersion: v1
+kind: Service
+metadata:
+  name: orleanspim-silo
+spec:
+  clusterIP: None
+  selector:
+    app.kubernetes.io/name: silo
+  ports:
+    - name: orleans
+      port: 30000
+      targetPort: orleans
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: orleanspim-admin
+spec:
+  # Pods are not ready while no quorum answers, which is when `pim status` is needed most.
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: silo
+  ports:
+    - name: admin
+      port: 8081
+      targetPort: admin
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: orleanspim-silo
   labels:
     app.kubernetes.io/name: silo
+  annotations:
+    # For scripts/pim.sh.
+    orleanspim/vault-namespace: orleanspim-vault
 spec:
   replicas: 3
   strategy:
@@ -29,8 +80,8 @@ spec:
     spec:
       serviceAccountName: orleanspim-silo
       priorityClassName: orleanspim
-      automountServiceAccountToken: false
       terminationGracePeriodSeconds: 45
+      automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 1654
@@ -38,7 +89,7 @@ spec:
         fsGroup: 1654
         seccompProfile:
           type: RuntimeDefault
-      # Spread the pods over machines and zones where possible.
+      # Spreads the pods over machines, and over zones where possible.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -81,7 +132,7 @@ spec:
               containerPort: 11111
             - name: orleans
               containerPort: 30000
-          # Liveness: depends on no store and no other process.
+          # Liveness depends on no store and no other process.
           livenessProbe:
             httpGet:
               path: /health/live
@@ -104,18 +155,17 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 2
-          # Give callers time to learn that this pod is terminating before it drains.
+          # Callers need time to learn that this pod is terminating before it drains.
           lifecycle:
             preStop:
               sleep:
                 seconds: 10
-          # Sized for 100,000 subscribers; see docs/deploy/kubernetes.md.
           resources:
+            limits:
+              memory: 2Gi
             requests:
               cpu: 500m
               memory: 1Gi
-            limits:
-              memory: 2Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -129,7 +179,7 @@ spec:
               mountPath: /credentials
               readOnly: true
       volumes:
-        # One file per region, such as Pim__Regions__0__Azure__CredentialFile=/credentials/alpha. A new credential needs no restart.
+        # One file for each store that has no identity. A new credential needs no restart.
         - name: credentials
           secret:
             secretName: orleanspim-credentials
@@ -138,50 +188,3 @@ spec:
           emptyDir:
             medium: Memory
             sizeLimit: 64Mi
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: orleanspim-silo
-spec:
-  minAvailable: 2
-  # A pod that is not ready serves no requests, so it must not block a node drain.
-  unhealthyPodEvictionPolicy: AlwaysAllow
-  selector:
-    matchLabels:
-      app.kubernetes.io/name: silo
----
-# The managed identities of the regions trust this service account.
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: orleanspim-silo
-automountServiceAccountToken: false
----
-# Gateways discover silos through this service.
-apiVersion: v1
-kind: Service
-metadata:
-  name: orleanspim-silo
-spec:
-  clusterIP: None
-  selector:
-    app.kubernetes.io/name: silo
-  ports:
-    - name: orleans
-      port: 30000
-      targetPort: orleans
----
-apiVersion: v1
-kind: Service
-metadata:
-  name: orleanspim-admin
-spec:
-  # Silos are not ready while no quorum answers, which is when `pim status` is needed most.
-  publishNotReadyAddresses: true
-  selector:
-    app.kubernetes.io/name: silo
-  ports:
-    - name: admin
-      port: 8081
-      targetPort: admin

@@ -1,7 +1,6 @@
-# Templates for jobs that an operator starts by hand. None runs on a schedule.
-#   k8s/scripts/run-job.sh orleanspim-east region-init
----
-# Run once, before the first start: creates the containers and initializes the regions. Creates nothing where a deployment has existed.
+# Generated from the Helm chart by k8s/scripts/generate.sh.
+# The jobs of this file are templates, which k8s/scripts/pim.sh and run-job.sh start. None runs on a schedule, or when it is installed.
+# This one initializes the regions before the first start. It creates nothing where a deployment has existed.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -20,12 +19,13 @@ spec:
             orleanspim/regions: "true"
         spec:
           serviceAccountName: orleanspim-silo
-          automountServiceAccountToken: false
           restartPolicy: Never
+          automountServiceAccountToken: false
           securityContext:
             runAsNonRoot: true
             runAsUser: 1654
             runAsGroup: 1654
+            fsGroup: 1654
             seccompProfile:
               type: RuntimeDefault
           containers:
@@ -39,6 +39,10 @@ spec:
               env:
                 - name: Pim__Role
                   value: init
+                - name: PIM_KUBERNETES_NAMESPACE
+                  valueFrom:
+                    fieldRef:
+                      fieldPath: metadata.namespace
               resources:
                 requests:
                   cpu: 100m
@@ -58,6 +62,7 @@ spec:
                   mountPath: /credentials
                   readOnly: true
           volumes:
+            # One file for each store that has no identity. A new credential needs no restart.
             - name: credentials
               secret:
                 secretName: orleanspim-credentials
@@ -65,9 +70,107 @@ spec:
             - name: temporary
               emptyDir: {}
 ---
-# Full restore from the vault into empty regions, after all were lost. Follow the steps in docs/recover/full-restore.md. An interrupted restore resumes.
-# `run-job.sh NAMESPACE vault-repair` uses this template too, to copy what the regions of a running deployment lack.
-# The Secret orleanspim-vault-reader holds Pim__Vault__Azure__ContainerUri with a SAS token for read and list, and the vault's recovery key if it has one.
+# Runs one command of `pim` with the silos' settings and credentials: the doctor, or a recovery that needs no running silo.
+# The Secret orleanspim-vault-reader holds the vault's settings with a credential for read and list, and the recovery key. It exists only during a recovery.
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: orleanspim-recovery
+spec:
+  suspend: true
+  schedule: "0 0 1 1 *"
+  jobTemplate:
+    metadata:
+      labels:
+        app.kubernetes.io/name: recovery
+    spec:
+      backoffLimit: 0
+      ttlSecondsAfterFinished: 604800
+      template:
+        metadata:
+          labels:
+            app.kubernetes.io/name: recovery
+            azure.workload.identity/use: "true"
+            orleanspim/regions: "true"
+        spec:
+          serviceAccountName: orleanspim-silo
+          restartPolicy: Never
+          # `pim.sh stop` forbids all pods without a deadline. This one is a year.
+          activeDeadlineSeconds: 31536000
+          automountServiceAccountToken: false
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 1654
+            runAsGroup: 1654
+            fsGroup: 1654
+            seccompProfile:
+              type: RuntimeDefault
+          containers:
+            - name: pim
+              image: orleanspim/node
+              command: [dotnet, /app/pim/pim.dll]
+              args: [doctor]
+              envFrom:
+                - configMapRef:
+                    name: orleanspim-silo
+                # The keys may be what is lost.
+                - secretRef:
+                    name: orleanspim-silo
+                    optional: true
+                - secretRef:
+                    name: orleanspim-vault-reader
+                    optional: true
+              env:
+                - name: PIM_NODE
+                  value: /app/OrleansPim.Silo.dll
+                - name: Pim__Vault__ScratchPath
+                  value: /scratch
+                - name: PIM_KUBERNETES_NAMESPACE
+                  valueFrom:
+                    fieldRef:
+                      fieldPath: metadata.namespace
+              # It requests little, so that the doctor finds a machine at once.
+              resources:
+                requests:
+                  cpu: 100m
+                  memory: 256Mi
+                limits:
+                  memory: 2Gi
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities:
+                  drop:
+                    - ALL
+              volumeMounts:
+                - name: temporary
+                  mountPath: /tmp
+                - name: scratch
+                  mountPath: /scratch
+                - name: reader
+                  mountPath: /reader
+                  readOnly: true
+                - name: credentials
+                  mountPath: /credentials
+                  readOnly: true
+          volumes:
+            # One file for each store that has no identity. A new credential needs no restart.
+            - name: credentials
+              secret:
+                secretName: orleanspim-credentials
+                optional: true
+            - name: reader
+              secret:
+                secretName: orleanspim-vault-reader
+                optional: true
+            - name: temporary
+              emptyDir: {}
+            - name: scratch
+              emptyDir:
+                sizeLimit: 64Gi
+---
+# A full restore from the vault into empty regions, after all were lost. An interrupted restore resumes. It needs the Secret orleanspim-vault-reader.
+# A repair, which copies what the regions of a running deployment lack, uses this template too.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -76,8 +179,11 @@ spec:
   suspend: true
   schedule: "0 0 1 1 *"
   jobTemplate:
+    metadata:
+      labels:
+        app.kubernetes.io/name: vault-restore
     spec:
-      # Each index restores one shard of the subscribers. To change the number of shards, change `completions` and the count in Pim__Restore__Shard.
+      # Each index restores one shard of the subscribers. The count in Pim__Restore__Shard must equal `completions`.
       completionMode: Indexed
       completions: 8
       # Running shards take over the first phase of those that find no machine. These then copy their photos after the others.
@@ -105,12 +211,15 @@ spec:
         spec:
           serviceAccountName: orleanspim-silo
           priorityClassName: orleanspim-restore
-          automountServiceAccountToken: false
           restartPolicy: Never
+          # `pim.sh stop` forbids all pods without a deadline. This one is a year.
+          activeDeadlineSeconds: 31536000
+          automountServiceAccountToken: false
           securityContext:
             runAsNonRoot: true
             runAsUser: 1654
             runAsGroup: 1654
+            fsGroup: 1654
             seccompProfile:
               type: RuntimeDefault
           containers:
@@ -134,14 +243,17 @@ spec:
                   value: $(SHARD_INDEX)/8
                 - name: Pim__Vault__ScratchPath
                   value: /scratch
-              # Sized for 100,000 subscribers; see docs/deploy/kubernetes.md. Pim__Vault__RestoreCores in k8s/vault/vault.env is the CPU of all shards.
+                - name: PIM_KUBERNETES_NAMESPACE
+                  valueFrom:
+                    fieldRef:
+                      fieldPath: metadata.namespace
               resources:
-                requests:
-                  cpu: 500m
-                  memory: 512Mi
-                  ephemeral-storage: 64Gi
                 limits:
                   memory: 1Gi
+                requests:
+                  cpu: 500m
+                  ephemeral-storage: 64Gi
+                  memory: 512Mi
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
@@ -153,14 +265,21 @@ spec:
                   mountPath: /tmp
                 - name: scratch
                   mountPath: /scratch
+                - name: reader
+                  mountPath: /reader
+                  readOnly: true
                 - name: credentials
                   mountPath: /credentials
                   readOnly: true
           volumes:
+            # One file for each store that has no identity. A new credential needs no restart.
             - name: credentials
               secret:
                 secretName: orleanspim-credentials
                 optional: true
+            - name: reader
+              secret:
+                secretName: orleanspim-vault-reader
             - name: temporary
               emptyDir: {}
             - name: scratch

@@ -1,3 +1,4 @@
+# Generated from the Helm chart by k8s/scripts/generate.sh.
 # Under resource pressure, other pods are evicted before those that serve phones.
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass

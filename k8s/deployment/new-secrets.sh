@@ -1,8 +1,8 @@
 #!/usr/bin/env sh
-# Creates the secrets of a new deployment in this folder, once. Keep a copy until the vault has a recovery key. After that,
+# Creates the secrets of a new deployment in this folder or the given one, once. Keep a copy until the vault has a recovery key. After that,
 # `pim vault restore --keys --data k8s/deployment` restores them; new ones would not fit the regions.
 set -eu
-cd "$(dirname "$0")"
+cd "${1:-$(dirname "$0")}"
 umask 077
 for file in silo.secrets gateway.secrets; do
     if [ -e "$file" ]; then echo "$file is there already: nothing was changed." >&2; exit 1; fi

@@ -1,3 +1,4 @@
+# Generated from the Helm chart by k8s/scripts/generate.sh.
 # Scrape targets for the Prometheus operator: all silos, gateways and the vault process, in any namespace. Without the operator, use prometheus.yaml.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
@@ -27,6 +28,10 @@ spec:
           regex: collector
           targetLabel: job
           replacement: orleanspim-silo
+        - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_name]
+          regex: node
+          targetLabel: job
+          replacement: orleanspim
         - sourceLabels: [__meta_kubernetes_pod_name]
           targetLabel: instance
         # Each cluster has its own namespace: orleanspim-east is the cluster "east".

@@ -31,6 +31,10 @@ scrape_configs:
         regex: collector
         target_label: job
         replacement: orleanspim-silo
+      - source_labels: [__meta_kubernetes_pod_label_app_kubernetes_io_name]
+        regex: node
+        target_label: job
+        replacement: orleanspim
       - source_labels: [__meta_kubernetes_pod_name]
         target_label: instance
       # Each cluster has its own namespace: orleanspim-east is the cluster "east".

@@ -1,7 +1,8 @@
 #!/usr/bin/env sh
-# Creates a CA in this folder on the first run, and on each run a one-year certificate shared by silos and gateways. You may store ca.key elsewhere.
+# Creates a CA on the first run, and on each run a one-year certificate shared by silos and gateways. You may store ca.key elsewhere.
+# The files go into this folder, or the given one.
 set -eu
-cd "$(dirname "$0")"
+cd "${1:-$(dirname "$0")}"
 umask 077
 if [ ! -e ca.crt ]; then
     openssl req -x509 -newkey rsa:3072 -nodes -days 3650 -subj "/CN=OrleansPim cluster authority" -keyout ca.key -out ca.crt

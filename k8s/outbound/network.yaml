@@ -1,3 +1,4 @@
+# Generated from the Helm chart by k8s/scripts/generate.sh.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -2,11 +2,11 @@
 # Starts a job from one of the CronJob templates, prints its log, and exits with its exit code. Interrupting this script does not stop the job.
 # The lines of a job with shards begin with the shard's index. If shards fail, the script names them, and exits with the highest of their codes.
 # It exits with 8 only if all shards have finished, and some of them with gaps.
-#   run-job.sh orleanspim-east region-init | vault-restore | collector
+#   run-job.sh orleanspim-east region-init | vault-restore | collector | recovery [ARGUMENT...]
 #   run-job.sh orleanspim-east vault-repair [SUBSCRIBER...]
 #   run-job.sh orleanspim-vault vault-pruner
 set -eu
-[ $# -eq 2 ] || [ "${2-}" = vault-repair ] || { echo "usage: run-job.sh NAMESPACE TEMPLATE, or run-job.sh NAMESPACE vault-repair [SUBSCRIBER...]" >&2; exit 2; }
+[ $# -ge 2 ] || { echo "usage: run-job.sh NAMESPACE TEMPLATE [ARGUMENT...], or run-job.sh NAMESPACE vault-repair [SUBSCRIBER...]" >&2; exit 2; }
 namespace=$1 task=$2 cronjob=cronjob/orleanspim-$2 job=$2-$(date -u +%Y%m%d-%H%M%S)
 shift 2
 [ "$task" != vault-repair ] || cronjob=cronjob/orleanspim-vault-restore
@@ -78,12 +78,13 @@ print_last_lines() {
 
 index='{.metadata.annotations.batch\.kubernetes\.io/job-completion-index}'
 
-secrets=$(kube get "$cronjob" --output jsonpath='{..envFrom[*].secretRef.name}')
+secrets=$(kube get "$cronjob" --output jsonpath='{range ..envFrom[*].secretRef}{.name}/{.optional} {end}')
 for secret in $secrets; do
-    found=$(kube get secret "$secret" --ignore-not-found --output name)
-    [ -n "$found" ] || fail "The Secret $secret is missing in the namespace $namespace, so no job was started."
+    [ "${secret#*/}" != true ] || continue
+    found=$(kube get secret "${secret%/*}" --ignore-not-found --output name)
+    [ -n "$found" ] || fail "The Secret ${secret%/*} is missing in the namespace $namespace, so no job was started."
 done
-if [ "$task" = vault-repair ]; then create_repair "$@"; else kube create job --from="$cronjob" "$job"; fi
+if [ "$task" = vault-repair ]; then create_repair "$@"; else create_job "$cronjob" "$job" '' "$@"; fi
 has_shards=$(kube get job "$job" --output jsonpath='{.spec.backoffLimitPerIndex}')
 
 followed= previous= deadline=$(($(date +%s) + 900))
@@ -127,6 +128,12 @@ if [ "$code" -eq 8 ]; then
     echo "The job $job finished with gaps${shards:+ in the shards $shards}. Their output above names the missing data and the next steps;" \
         "everything else is restored. Repeating the job with the same vault changes nothing." >&2
     exit 8
+fi
+
+# Exit code 1 of the doctor means that it has printed steps, and other commands have printed their own cause.
+if [ "$task" = recovery ] && [ "$code" -eq 1 ] && [ "$(pods '{.status.containerStatuses[*].state.terminated.reason}')" = Error ]; then
+    explain_credentials "$(kube logs --selector "job-name=$job" --ignore-errors 2>&1)"
+    exit 1
 fi
 
 explain_credentials "$(kube logs --selector "job-name=$job" --ignore-errors 2>&1)"

@@ -5,7 +5,7 @@ set -eu
 case $#:${2-900} in [12]:*[!0-9]* | [12]: | [!12]*) echo "usage: wait-ready.sh NAMESPACE [SECONDS]" >&2 && exit 2 ;; esac
 namespace=$1 seconds=${2-900}
 . "$(dirname "$0")/pods.sh"
-pods='app.kubernetes.io/name in (silo,silo-canary,gateway,gateway-canary,vault)'
+pods='app.kubernetes.io/name in (silo,silo-canary,gateway,gateway-canary,vault,node)'
 
 unready() {
     kube get pods --selector "$pods" --output go-template='{{range $pod := .items}}{{if not .metadata.deletionTimestamp}}{{range .status.conditions}}

@@ -4,6 +4,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: orleanspim-vault
 resources:
+  - namespace.yaml
   - vault.yaml
 components:
   - ../image

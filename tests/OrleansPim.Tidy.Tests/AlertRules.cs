@@ -82,6 +82,12 @@ public sealed partial class AlertRules
     }
 
     [Fact]
+    public void Runbook_for_missing_data_or_a_service_that_is_down_begins_with_the_doctor() => Assert.All(
+        Pages.Where(page => MayMeanLoss().IsMatch(page)),
+        page => Assert.Contains(
+            "## Look\n\n1. Run `pim doctor`; in Kubernetes, `k8s/scripts/pim.sh NAMESPACE doctor`.", Repository.Read(page), StringComparison.Ordinal));
+
+    [Fact]
     public void Each_cause_notifies_by_itself() =>
         Assert.Contains("\n  group_by: [namespace, alertname, cause]\n", Repository.Read($"{Folder}/alertmanager.yaml"), StringComparison.Ordinal);
 
@@ -129,6 +135,9 @@ public sealed partial class AlertRules
 
     [GeneratedRegex(@"alertname=""(\w+)""', 'cause=~?""([a-z|-]+)")]
     private static partial Regex AlertName();
+
+    [GeneratedRegex("Quorum|Region|Held|Lost|RestoreUnfinished|NotReady|NoPhone|Process|UnderReplicated|Integrity|Vault(Behind|Stopped|Unrestorable)")]
+    private static partial Regex MayMeanLoss();
 
     [GeneratedRegex(@"^  - name: (.+)$", RegexOptions.Multiline)]
     private static partial Regex Case();

@@ -27,15 +27,30 @@ public sealed partial class DashboardRules
         Assert.Empty(queries.SelectMany(query => FindUnselected((string)query!["expr"]!)));
     }
 
+    /// <summary>Grafana gives a missing value the colour of the first threshold, and a range query shows the last value of a process that has died.</summary>
+    [Theory, MemberData(nameof(Dashboards))]
+    public void Single_value_is_current_and_is_not_green_without_data(string path)
+    {
+        var panels = JsonNode.Parse(Repository.Read(path))!["panels"]!.AsArray().Where(panel => (string?)panel!["type"] == "stat");
+
+        Assert.All(panels, panel =>
+        {
+            Assert.All(panel!["targets"]!.AsArray(), target => Assert.True((bool?)target!["instant"]));
+            Assert.Equal("last", (string?)panel["options"]!["reduceOptions"]!["calcs"]![0]);
+            var missing = panel["fieldConfig"]!["defaults"]!["mappings"]!.AsArray()[^1]!["options"]!;
+            Assert.Equal(("null+nan", "purple"), ((string?)missing["match"], (string?)missing["result"]!["color"]));
+        });
+    }
+
     [Fact]
     public void Metric_without_the_selector_is_found() => Assert.Equal(
         ["b", "c:d"], FindUnselected("""sum by (le) (rate(a{namespace=~"$cluster",x="y"}[5m])) / b{x="y"} or on (job) group_left (version) c:d"""));
 
-    // Without label lists, ranges, functions, keywords and selected metrics, the only names left in a query are other metrics.
+    // Without label lists, ranges, strings, functions, keywords and selected metrics, the only names left in a query are other metrics.
     private static IEnumerable<string> FindUnselected(string query) => Name().Matches(NoUnselectedMetric().Replace(query, " ")).Select(match => match.Value);
 
-    [GeneratedRegex(@"[\w:]+\{namespace=~""\$cluster""[^}]*\}|\{[^}]*\}|\[[^\]]*\]"
-        + @"|\b((sum|min|max|avg|count) )?(by|without|on|group_left) \([^)]*\)|\b\w+\(|\b(and|or|unless|bool)\b")]
+    [GeneratedRegex(@"[\w:]+\{namespace=~""\$cluster""[^}]*\}|""[^""]*""|\{[^}]*\}|\[[^\]]*\]"
+        + @"|\b((sum|min|max|avg|count|group) )?(by|without|on|group_left) \([^)]*\)|\b\w+\(|\b(and|or|unless|bool)\b")]
     private static partial Regex NoUnselectedMetric();
 
     [GeneratedRegex(@"\b[A-Za-z_][\w:]*")]

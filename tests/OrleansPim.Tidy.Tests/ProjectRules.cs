@@ -74,6 +74,7 @@ public sealed class ProjectRules
 
         Assert.NotEmpty(released);
         Assert.All(released, version => Assert.True(Version.Parse(Project.Version) > version, $"{Project.Version} was released: raise the version in Directory.Build.props."));
+        Assert.Contains($"\nversion: {Project.Version}\nappVersion: {Project.Version}\n", Repository.Read("k8s/Chart.yaml"), StringComparison.Ordinal);
         Assert.Contains($"newTag: {Project.Version}\n", Repository.Read("k8s/image/kustomization.yaml"), StringComparison.Ordinal);
     }
 

@@ -12,6 +12,15 @@ passed=0 failed=0
 east() { kubectl --namespace orleanspim-east "$@"; }
 west() { kubectl --namespace orleanspim-west "$@"; }
 
+# Prints the identity and the content of every Secret with keys or credentials.
+keys() { kubectl get secrets --all-namespaces --field-selector type=Opaque --output json | jq -c '[.items[] | .metadata.uid, .data]'; }
+
+# uninstall NAMESPACE: also waits for the pods, which Helm does not.
+uninstall() {
+    helm uninstall orleanspim --namespace "$1"
+    await 600 prints '' kubectl --namespace "$1" get pods --field-selector status.phase!=Succeeded,status.phase!=Failed --output name
+}
+
 # daemon NAME COMMAND...: starts a program that runs until the sandbox ends.
 daemon() { setsid "${@:2}" </dev/null >"$WORK/logs/$1.log" 2>&1 & }
 

@@ -1,70 +1,89 @@
-# The life of a deployment on a real kubelet, by the documented steps: first start, pod deletion, a rolling upgrade under load, and a total loss.
+# The life of a deployment on a real kubelet, with the Helm chart and by the documented steps: from a trial and the first start to a total loss.
 . "$HERE/checks.sh"
 . "$HERE/node.sh"
+. "$HERE/trial.sh"
+. "$HERE/losses.sh"
 
 REGIONS=(alpha beta gamma)
 PUBLIC=203.0.113.10
 
-pim() { east exec deploy/orleanspim-silo -- dotnet pim/pim.dll "$@"; }
-vault() { kubectl --namespace orleanspim-vault exec deploy/orleanspim-vault -- dotnet pim/pim.dll vault "$@"; }
-address_of() { east get pods --selector "app.kubernetes.io/name=$1" --output jsonpath='{.items[0].status.podIP}'; }
+pim() { k8s/scripts/pim.sh orleanspim-east "$@"; }
+first_start() { documented deploy/kubernetes.md 'First start' "$@"; }
+address_of() { east get pods --selector "app.kubernetes.io/name=$1" --field-selector status.phase=Running --output jsonpath='{.items[0].status.podIP}'; }
 service() { east get service "orleanspim-$1" --output jsonpath='{.spec.clusterIP}'; }
 phones() { python3 "$HERE/phones.py" "$1" "$(service gateway)" passwords.csv acknowledged.txt; }
 
 # Seven pods and four storage accounts may have to share two cores with other work. So the pods request less, poll less often, and wait longer.
 fit_one_machine() {
-    local index
-    sed -i 's/ephemeral-storage: .*/ephemeral-storage: 100Mi/' k8s/base/tasks.yaml k8s/vault/vault.yaml
-
-    # Each shard is a process, and the restore runs three times. Of three shards, one still has to wait for a machine.
-    sed -i 's/completions: 8/completions: 3/; s|(SHARD_INDEX)/8|(SHARD_INDEX)/3|' k8s/base/tasks.yaml
-    cat >>k8s/overlays/region-east/kustomization.yaml <<END
-  - target: {kind: Deployment}
-    patch: '[{"op": "replace", "path": "/spec/template/spec/containers/0/resources/requests/cpu", "value": "150m"}]'
-  - target: {kind: CronJob, name: orleanspim-vault-restore}
-    patch: '[{"op": "replace", "path": "/spec/jobTemplate/spec/parallelism", "value": 2},
-      {"op": "replace", "path": "/spec/jobTemplate/spec/template/spec/containers/0/resources/requests/cpu", "value": "150m"}]'
+    cat <<END
+  scratch: 100Mi
+silo: {resources: {requests: {cpu: 150m}}}
+gateway: {resources: {requests: {cpu: 150m}}}
+# Each shard is a process, and the restore runs three times. Of three shards, one still has to wait for a machine.
+restore: {shards: 3, parallelism: 2, scratch: 100Mi, resources: {requests: {cpu: 150m}}}
+settings:
+  all:
+$(printf '    Pim__Regions__%s__Azure__NetworkTimeoutMilliseconds: 30000\n' "${!REGIONS[@]}")
+    Pim__Replication__ReplicaTimeout: "00:00:15"
+    Pim__Replication__InspectionInterval: "00:00:03"
+  silo:
+    Pim__Membership__MinimumProbeTimeout: "00:00:10"
+    Pim__Membership__ProbeTimeout: "00:00:10"
+    Pim__Membership__MaximumProbeTimeout: "00:00:20"
 END
-    {
-        for index in "${!REGIONS[@]}"; do echo "Pim__Regions__${index}__Azure__NetworkTimeoutMilliseconds=30000"; done
-        printf 'Pim__Replication__%s\n' ReplicaTimeout=00:00:15 InspectionInterval=00:00:03
-    } | tee -a k8s/vault/vault.env >>k8s/deployment/regions.env
-    printf 'Pim__Membership__%s\n' MinimumProbeTimeout=00:00:10 ProbeTimeout=00:00:10 MaximumProbeTimeout=00:00:20 >>k8s/deployment/regions.env
 }
 
-# Steps 1 and 2, with SAS tokens.
+# Step 1, with SAS tokens. Those of the silos are in the wrong folder.
 configure() {
-    local index=0 name
-    sed -i 's|newName: .*|newName: localhost/orleanspim/node|; s|newTag: .*|newTag: first|' k8s/image/kustomization.yaml
-    : >k8s/deployment/regions.env
-    : >k8s/deployment/collector.env
-    mkdir -p pim/{silo,collector,vault}
+    local name
+    mkdir -p pim/{silos,collector,vault,pruner,reader}
+    printf '%s\n' 'image: {repository: localhost/orleanspim/node, tag: first}' 'ingress: {host: pim.example.com}' 'monitoring: {enabled: true}' \
+        'regions:' >pim/values.yaml
     for name in "${REGIONS[@]}"; do
-        echo "Pim__Regions__${index}__Azure__ContainerUri=https://pim$name.blob.storage.test/pim" >>k8s/deployment/regions.env
-        echo "Pim__Regions__${index}__Azure__CredentialFile=/credentials/$name" >>k8s/deployment/regions.env
-        sas "$name" pim rcwl >"pim/silo/$name"
+        echo "  - {name: $name, azure: {containerUri: 'https://pim$name.blob.storage.test/pim'}}" >>pim/values.yaml
+        sas "$name" pim rcwl >"pim/silos/$name"
         sas "$name" pim rcwdl >"pim/collector/$name"
-        container_url "$name" rl >"pim/vault/$name"
-        index=$((index + 1))
+        sas "$name" pim rl >"pim/vault/$name"
     done
-    container_url vault rcl >pim/vault/vault
-    container_url vault rcwdl >pim/vault/pruner
-    fit_one_machine
+    printf '%s\n' 'vault:' '  azure: {containerUri: "https://pimvault.blob.storage.test/pim"}' >>pim/values.yaml
+    fit_one_machine >>pim/values.yaml
+    sas vault pim rcl >pim/vault/vault
+    sas vault pim rcwdl >pim/pruner/vault
+    sas vault pim rl >pim/reader/vault
     prepare_operator_inputs
-    documented deploy/kubernetes.md 'First start' 3 4 5 6
+    first_start 2 3
 }
 
-# A busy machine causes timeouts, which are rightly logged. Lost regions and missing silos would be false alarms.
+# The pods that have failed meanwhile would wait for their next attempt.
+missing_credentials_are_named() {
+    fails_with 1 'Secret orleanspim-credentials' first_start 4
+    mv pim/silos pim/silo
+    first_start 2
+    east delete pods --selector app.kubernetes.io/name=silo
+}
+
+# Silos and gateways wait for the regions, and say so. Timeouts of a busy machine are rightly logged too. A lost region would be a false alarm.
 no_false_alarm_is_logged() {
     east logs --selector 'app.kubernetes.io/name in (silo,gateway)' --tail -1 >logs/first-start.log
-    east logs "$(east get jobs --sort-by .metadata.creationTimestamp --output name | tail -n 1)" >>logs/first-start.log
-    grep -q 'First start' logs/first-start.log
-    if grep -E 'was wiped|no reachable region contains a deployment|No silo is known' logs/first-start.log; then return 1; fi
+    if grep 'was wiped' logs/first-start.log; then return 1; fi
+    east logs "$(east get jobs --selector app.kubernetes.io/name=recovery --sort-by .metadata.creationTimestamp --output name | tail -n 1)" >logs/init.log
+    grep -q 'First start' logs/init.log
+    if grep -E 'was wiped|no reachable region contains a deployment|No silo is known' logs/init.log; then return 1; fi
+}
+
+# Azurite has no versioning and calls itself geo-redundant, which the check rightly reports.
+only_the_emulator_fails_the_check() {
+    first_start 5 | awk '$1 == "Token" { print $2 }' >owners.tokens
+    first_start 6 >logs/pim-check.log || true
+    prints lifecycle-rules: awk '$1 == "FAIL" { print $2 }' logs/pim-check.log
+    grep -E '^pass +(recovery-key|mtls|two-owners|garbage-collection):' logs/pim-check.log | wc -l | grep -x 4
+    echo "> $(tail -n 1 logs/pim-check.log)"
+    prints '' east get secret orleanspim-vault-reader --ignore-not-found --output name
 }
 
 add_subscribers() {
     seq --format 's%g' 4 >ids
-    PIM_ADMIN_URL=http://$(service admin):8081 PIM_ADMIN_TOKEN=$(sed -n 's/^Pim__Admin__Token=//p' k8s/deployment/silo.secrets) \
+    PIM_ADMIN_URL=http://$(service admin):8081 PIM_ADMIN_TOKEN=$(sed -n 's/^Pim__Admin__Token=//p' pim/silo.secrets) \
         dotnet "$REPO/client/OrleansPim.Cli/$BUILD/pim.dll" subscriber add --from ids --passwords passwords.csv
 }
 
@@ -114,12 +133,6 @@ signal.pause()"
     prints closed reaches gateway 10.240.0.11 443
 }
 
-lock_vault() {
-    vault key | awk '/^  [^ ]/ { print $1 }' >pim/vault/recovery-keys
-    documented deploy/kubernetes.md 'First start' 10
-    vault status | grep 'locked with recovery key'
-}
-
 scraped() {
     curl --silent --get http://127.0.0.1:9090/api/v1/query --data-urlencode 'query=count by (job, namespace, cluster) (up == 1)' |
         jq -r '[.data.result[] | "\(.metric.namespace)/\(.metric.cluster)/\(.metric.job)=\(.value[1])"] | sort | join(" ")'
@@ -138,8 +151,8 @@ collector_is_no_replica() {
 }
 
 run_jobs() {
-    k8s/scripts/run-job.sh orleanspim-east collector
-    k8s/scripts/run-job.sh orleanspim-vault vault-pruner
+    pim gc --all
+    pim vault prune
 }
 
 delete_pods() {
@@ -153,7 +166,7 @@ images() {
 }
 
 upgrade() {
-    sed -i 's|newTag: .*|newTag: second|' k8s/image/kustomization.yaml
+    sed -i 's|tag: first|tag: second|' pim/values.yaml
     documented operate/kubernetes.md 'Rolling upgrade and rollback' 2
     await 180 prints 'second second second second second' images
 }
@@ -164,48 +177,29 @@ wrong_region_name() {
     fails_with 1 'settings are invalid.*gama' k8s/scripts/wait-ready.sh orleanspim-east
 }
 
-# restore STEP...
-restore() { documented recover/full-restore.md 'Full restore in Kubernetes' "$@"; }
-
-# write_reader [CONTAINER]
-write_reader() {
-    printf 'Pim__Vault__Azure__ContainerUri=%s\nPim__Vault__RecoveryKeys__0=%s\n' "$(container_url vault rl "$@")" "$(<pim/vault/recovery-keys)" >pim/reader.env
-    restore 5
-}
-
-# The backup runs last, so that no acknowledged contact is newer than the vault.
-lose_all_regions() {
-    local name
-    vault run
-    write_reader
-    restore 1 2 3
-    fails_with 3 'Region alpha holds subscribers' restore 6
-    for name in "${REGIONS[@]}"; do container DELETE "$name" && container PUT "$name"; done
-}
-
-unused_vault_is_refused() {
-    container PUT vault unused
-    write_reader unused
-    fails_with 3 'is not a backup vault' restore 6
-}
-
-restore_everything() {
-    write_reader
-    restore 6 7 8
+reinstall() {
+    local before
+    before=$(keys)
+    uninstall orleanspim-east
+    first_start 3
+    pim start
+    prints "$before" keys
     phones verify
-    under_load true
 }
 
 protect_host
 require 'the control plane starts' start_control_plane
 require 'the node, the storage accounts and Prometheus start' start_node
-require 'first start: secrets, components and namespace' configure
-check 'first start: a missing Secret fails the step and is named' fails_with 2 'Secret orleanspim-credentials' documented deploy/kubernetes.md 'First start' 8
-require 'first start: regions, silos and gateways' documented deploy/kubernetes.md 'First start' 7 8 9
-check 'first start: no process reports lost regions or missing silos' no_false_alarm_is_logged
-require 'first start: the vault and the monitoring' documented deploy/kubernetes.md 'First start' 10 11
+check 'trial: one install, and helm test stores a contact' trial_starts
+check 'trial: the notes and pim check name what it lacks' trial_names_what_it_lacks
+check 'trial: a reinstall keeps the data, and the doctor restores a lost volume' trial_survives
+require 'first start: the Secrets and the chart' configure
+require 'first start: missing credentials fail the step and are named' missing_credentials_are_named
+require 'first start: regions, silos, gateways, the first collection and the first backup' first_start 4
+check 'first start: no process reports lost regions' no_false_alarm_is_logged
+check 'first start: with two owners, pim check fails only for the emulated storage' only_the_emulator_fails_the_check
+check 'helm test stores a contact through the network policies' helm test orleanspim --namespace orleanspim-east --logs
 require 'subscribers are added through the admin Service' add_subscribers
-require 'the vault gets a recovery key' lock_vault
 check "pim status shows the pods' addresses" status_shows_pod_addresses
 check 'silos and gateways reach mail servers and public HTTPS; other ports and private HTTPS stay closed' outbound_traffic
 check 'the collector is scraped and reaches the vault, but is in no budget and no Service' under_load collector_is_no_replica
@@ -213,8 +207,11 @@ check 'the collector and the pruner complete' run_jobs
 check "a silo's and a gateway's pod are deleted, and no request fails" under_load delete_pods
 check 'a rolling upgrade replaces all pods, and no request fails' under_load upgrade
 check 'a wrong region name fails the rollout and is named' wrong_region_name
-require 'total loss: the restore refuses regions that hold data, and names them' lose_all_regions
+require 'an uninstall and a reinstall keep every key and every contact' reinstall
+check 'a restore refuses regions that hold data, and names them' occupied_regions_are_refused
+require "two regions lost: the doctor's commands recover every acknowledged contact" two_regions_are_lost
+require 'total loss, with Kubernetes and the keys: a reinstall and an init leave the regions empty' everything_is_lost
 check 'total loss: a vault that has never run fails the step and is named' unused_vault_is_refused
-check 'total loss: the documented steps restore every acknowledged contact' restore_everything
-check 'total loss: backups continue' await 120 vault run
+check "total loss: the doctor's commands restore the keys and every acknowledged contact" restore_everything
+check 'total loss: backups continue' await 120 pim vault run
 summarize

@@ -19,7 +19,7 @@ secrets_are_required() {
 }
 
 vault_inputs_are_checked() {
-    documented deploy/kubernetes.md 'First start' 3
+    documented deploy/kustomize.md 'First start' 3
     mv pim/vault/gamma pim/vault/gama
     fails_with 1 'pim/vault/gamma is missing' k8s/vault/new-secrets.sh pim/vault
     cp pim/vault/beta pim/vault/gamma
@@ -62,7 +62,7 @@ install_previous_version() {
 upgrade() {
     local before
     before=$(identities)
-    documented operate/kubernetes.md 'Kubernetes manifests of 0.2.0' 1 2 3
+    documented deploy/kustomize.md 'Manifests of 0.2.0' 1 2 3
     kubectl apply --kustomize k8s/vault
     prints "$before" identities
     prints '' kubectl get priorityclass orleanspim --output jsonpath='{.metadata.labels}'
@@ -79,16 +79,16 @@ silo_versions() {
 install_second_cluster() {
     local part
     prepare_operator_inputs
-    CLUSTER=west documented deploy/kubernetes.md 'First start' 4 5 6
+    CLUSTER=west documented deploy/kustomize.md 'First start' 4 5 6
     for part in overlays/region-west monitoring; do kubectl apply --server-side --validate=strict --warnings-as-errors --kustomize "k8s/$part"; done
 }
 
 # Pod Security judges pods, not templates, so this creates one of each.
 pods_are_admitted() {
     local name
-    for name in collector region-init vault-restore; do west create job --from="cronjob/orleanspim-$name" "$name"; done
+    for name in collector region-init recovery vault-restore; do west create job --from="cronjob/orleanspim-$name" "$name"; done
     kubectl --namespace orleanspim-vault create job --from=cronjob/orleanspim-vault-pruner pruner
-    await 120 prints 15 pod_count --namespace orleanspim-west
+    await 120 prints 16 pod_count --namespace orleanspim-west
     await 120 prints 3 pod_count --namespace orleanspim-vault
     fails_with 1 'violates PodSecurity "restricted' west run unrestricted --image none --dry-run=server
 }

@@ -9,6 +9,19 @@ mark_ready() {
     done
 }
 
+# with_ready_pods COMMAND...: runs the command, and reports new pods of the west and the vault as ready meanwhile.
+with_ready_pods() {
+    local command
+    "$@" &
+    command=$!
+    while kill -0 $command 2>/dev/null; do
+        mark_ready orleanspim-west 'app.kubernetes.io/name in (silo,silo-canary,gateway,gateway-canary)' >/dev/null 2>&1 || true
+        mark_ready orleanspim-vault app.kubernetes.io/name=vault >/dev/null 2>&1 || true
+        sleep 0.2
+    done
+    wait $command
+}
+
 evict() {
     jq -n --arg name "$1" '{apiVersion: "policy/v1", kind: "Eviction", metadata: {name: $name}}' |
         kubectl create --raw "/api/v1/namespaces/orleanspim-west/pods/$1/eviction" --filename -

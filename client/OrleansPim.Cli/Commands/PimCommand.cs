@@ -19,6 +19,7 @@ internal static class PimCommand
         root.Subcommands.Add(DoctorCommand.Create(context));
         root.Subcommands.Add(StatusCommand.Create(context));
         root.Subcommands.Add(CheckCommand.Create(context));
+        root.Subcommands.Add(SmokeTestCommand.Create(context));
         root.Subcommands.Add(SubscriberCommands.Create(context));
         root.Subcommands.Add(DeviceCommands.Create(context));
         root.Subcommands.Add(TrafficCommands.CreateTop(context));

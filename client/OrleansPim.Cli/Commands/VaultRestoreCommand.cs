@@ -33,6 +33,10 @@ internal sealed class VaultRestoreCommand
         Description = "Restore only the secrets: a lost or outdated data folder, or a cluster's silo.secrets and gateway.secrets. Needs the recovery key. "
             + "Changes no region, and keeps a copy of each file that it replaces.",
     };
+    private readonly Option<bool> _print = new("--print")
+    {
+        Description = "With --keys: also print a cluster's restored secrets on standard output. The report then goes to standard error.",
+    };
     private readonly Option<string> _vault = VaultFolderOption.New();
     private readonly Option<string> _key = VaultFolderOption.NewKey();
     private readonly Option<string> _data = VaultFolderOption.NewData("With --all or --keys: the data folder that the node will use.");
@@ -78,7 +82,7 @@ internal sealed class VaultRestoreCommand
         Option[] options =
         [
             parts._to, parts._onlyMissing, parts._dryRun, parts._all, parts._vault, parts._key, parts._data, parts._direct, parts._recreate, parts._shard,
-            parts._fromFork, parts._keys, parts._keepPhotos, parts._pauseListings, parts._program,
+            parts._fromFork, parts._keys, parts._keepPhotos, parts._pauseListings, parts._print, parts._program,
         ];
         foreach (var option in options)
             parts._command.Options.Add(option);
@@ -89,6 +93,8 @@ internal sealed class VaultRestoreCommand
     // An option that does not apply is refused, not ignored: otherwise --all --dry-run would really restore.
     private void Refuse(ParseResult parsed)
     {
+        if (parsed.GetValue(_print))
+            throw new CliException(ExitCode.Usage, "--print requires --keys.");
         var isAll = parsed.GetValue(_all);
         Option[] strangers = isAll ? [_to, _onlyMissing, _dryRun, _direct, _fromFork, _keepPhotos] : [_recreate, _shard, _pauseListings];
         if (Array.Find(strangers, option => parsed.GetResult(option) is { Implicit: false }) is { } stranger)
@@ -108,15 +114,24 @@ internal sealed class VaultRestoreCommand
         return ChooseAsync(parsed, cancellationToken);
     }
 
-    private Task<int> RestoreKeysAsync(ParseResult parsed, CancellationToken cancellationToken)
+    private async Task<int> RestoreKeysAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         Option[] strangers = [_all, _to, _onlyMissing, _dryRun, _direct, _fromFork, _recreate, _shard, _keepPhotos, _pauseListings];
         var stranger = _subscribers.IsGiven(parsed.CommandResult)
             ? "A subscriber"
             : Array.Find(strangers, option => parsed.GetResult(option) is { Implicit: false })?.Name;
-        return stranger is null
-            ? RunHereAsync(parsed, [("Pim__Role", "keys")], cancellationToken)
-            : throw new CliException(ExitCode.Usage, $"{stranger} cannot be combined with --keys, which restores only the secrets. Nothing was changed.");
+        if (stranger is not null)
+            throw new CliException(ExitCode.Usage, $"{stranger} cannot be combined with --keys, which restores only the secrets. Nothing was changed.");
+        var (environment, isPrinted) = (_context.Environment, parsed.GetValue(_print));
+        var console = isPrinted ? environment with { Output = environment.Error } : environment;
+        var code = await RunHereAsync(parsed, [("Pim__Role", "keys")], console, cancellationToken).ConfigureAwait(false);
+        if (isPrinted && code is (int)ExitCode.Ok or (int)ExitCode.Incomplete)
+        {
+            var (_, data) = VaultFolderOption.DataSettingOf(parsed.GetValue(_data), environment);
+            await PrintedKeys.WriteAsync(data, environment.Output, cancellationToken).ConfigureAwait(false);
+        }
+
+        return code;
     }
 
     private Task<int> ChooseAsync(ParseResult parsed, CancellationToken cancellationToken) => (parsed.GetValue(_all), _subscribers.IsGiven(parsed.CommandResult)) switch
@@ -151,9 +166,12 @@ internal sealed class VaultRestoreCommand
         ("Pim__Restore__DryRun", parsed.GetValue(_dryRun) ? "true" : "false"),
     ];
 
-    private Task<int> RunHereAsync(ParseResult parsed, IEnumerable<(string Name, string Value)> more, CancellationToken cancellationToken)
+    private Task<int> RunHereAsync(ParseResult parsed, IEnumerable<(string Name, string Value)> more, CancellationToken cancellationToken) =>
+        RunHereAsync(parsed, more, _context.Environment, cancellationToken);
+
+    private Task<int> RunHereAsync(
+        ParseResult parsed, IEnumerable<(string Name, string Value)> more, CliEnvironment environment, CancellationToken cancellationToken)
     {
-        var environment = _context.Environment;
         return NodeTask.RunAsync(
             NodeProgramPath.Find(parsed.GetValue(_program), environment),
             [

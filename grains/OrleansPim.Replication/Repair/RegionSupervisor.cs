@@ -368,6 +368,8 @@ public sealed class RegionSupervisor
                 RepairLog.Unavailable(_context.Logger, region.Name, findings[index].Reason);
             _wasAvailable[index] = isAvailable;
             var reason = isAvailable && Configuration is not null ? region.Standing.Reason : ReasonOf(findings[index], region);
+            if (findings[index].State == MarkerState.Absent && !KnowsDeployment)
+                reason = "The store has no marker, and no region shows a deployment.";
             if (region is { LacksContent: true, Standing.HasVote: true } && reason.Length == 0)
                 reason = "It votes, but its photos and other content are still being copied.";
             if ((region.Standing.IsQuarantined || region.LacksContent) && _rebuilds.FailureOf(region) is { } brokeOff)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Runtime;
@@ -7,6 +8,9 @@ namespace OrleansPim.Silo.StatusPage;
 /// <summary>Exports the health findings: one series for each kind, and two for the kinds of a later version's vault process.</summary>
 internal static class FindingGauge
 {
+    /// <summary>The runbook for a kind that only the vault process of another version knows.</summary>
+    private const string MixedVersions = "PimVersionsMixed";
+
     public static void Register(IMeterFactory meters, Func<StatusView> read) => meters.Create(SiloMeter.Name).CreateObservableGauge(
         "pim.health.findings", () => Measure(Adviser.Judge(read())), description: "The current health findings of each kind, as pim status prints them.");
 
@@ -15,12 +19,12 @@ internal static class FindingGauge
         var unknown = findings.Where(finding => !FindingKind.All.Any(kind => kind.Matches(finding))).ToList();
         return
         [
-            .. FindingKind.All.Select(kind => Of(findings.Count(kind.Matches), kind.Name, kind.Urgency)),
-            Of(unknown.Count(finding => finding.IsUnhealthy), "other", HealthFinding.Now),
-            Of(unknown.Count(finding => !finding.IsUnhealthy), "other", HealthFinding.Warning),
+            .. FindingKind.All.Select(kind => Of(findings.Count(kind.Matches), kind.Name, kind.Urgency, kind.Runbook)),
+            Of(unknown.Count(finding => finding.IsUnhealthy), "other", HealthFinding.Now, MixedVersions),
+            Of(unknown.Count(finding => !finding.IsUnhealthy), "other", HealthFinding.Warning, MixedVersions),
         ];
     }
 
-    private static Measurement<int> Of(int count, string kind, string urgency) =>
-        new(count, new KeyValuePair<string, object?>("kind", kind), new KeyValuePair<string, object?>("urgency", urgency));
+    private static Measurement<int> Of(int count, string kind, string urgency, string runbook) =>
+        new(count, new TagList { { "kind", kind }, { "urgency", urgency }, { "runbook", runbook } });
 }

@@ -180,8 +180,9 @@ internal sealed class RestoreKeysRun(NodeSettings settings, IVaultStore vault, I
         ? $"Next, start the cluster's processes with these regions and the data folder {Data}."
         : "Next, give silo.secrets to the silos and gateway.secrets to the gateways, as their environment. The vault process needs the keys of both files, "
             + "and a Pim__Admin__Token of its own. For pim, load the silos' file into this shell:"
-            + $"{NewLine}  set -a; . {RestoreAllCommandLine.Quote(NodeFiles.SiloSecrets(settings.Node))}; set +a{NewLine}In Kubernetes, restore the files with "
-            + $"--data k8s/deployment, and apply each cluster's overlay:{NewLine}  kubectl apply -k k8s/overlays/region-east";
+            + $"{NewLine}  set -a; . {RestoreAllCommandLine.Quote(NodeFiles.SiloSecrets(settings.Node))}; set +a{NewLine}With Helm, k8s/scripts/pim.sh does "
+            + $"all of this. In Kubernetes with kustomize, restore the files with --data k8s/deployment, "
+            + $"and apply each cluster's overlay:{NewLine}  kubectl apply -k k8s/overlays/region-east";
 
     private string DescribeStart(List<ListedRegion> regions) =>
         $"Next, start the node with these settings{(regions.Exists(region => region.ToFolder() is null) ? " and those of the regions' storage" : "")}:"

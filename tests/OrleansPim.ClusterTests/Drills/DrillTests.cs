@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.ClusterTests.Operators;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Reports;
 using OrleansPim.Drills.Running;
@@ -31,8 +32,10 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
     {
         using var folder = new TemporaryFolder();
         await _node.AllRegionsVoteAsync();
+        var file = ShortDrill.Write(folder, "quorum-loss", 20);
 
-        var report = await RunAsync(folder, ShortDrill.Write(folder, "quorum-loss", 20), DrillCommand.WithAlerts);
+        var report = await FirstRow.AssertNamesFaultAsync(
+            _node, () => RunAsync(folder, file, DrillCommand.WithAlerts), "served: No", "risk: Yes", "do: no-quorum PimNoQuorum");
 
         Assert.Contains(report.Checks, check => check is { Criterion: "alert PimNoQuorum fires", Passed: true, Measured: "firing" });
         Assert.Contains(report.Checks, check => check is { Criterion: "alert PimRegionUnavailable is pending or fires", Passed: true });

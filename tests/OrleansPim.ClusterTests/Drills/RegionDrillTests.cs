@@ -1,4 +1,5 @@
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.ClusterTests.Operators;
 using OrleansPim.Drills.Reports;
 
 namespace OrleansPim.ClusterTests.Drills;
@@ -33,15 +34,20 @@ public sealed class RegionDrillTests(DrilledNode drilled) : IClassFixture<Drille
         var file = ShortDrill.Write(folder, "region-blackhole", 25);
         ShortDrill.AcceptPendingAlerts(file);
 
-        await RunAsync(folder, file, [DrillCommand.WithAlerts]);
+        await FirstRow.AssertNamesFaultAsync(
+            drilled.Node, () => RunAsync(folder, file, [DrillCommand.WithAlerts]),
+            "do: region-unavailable PimRegionUnavailable", @"region: \w+ unreachable PimRegionUnavailable", "risk: (Less redundancy|Yes)");
     }
 
     [Fact]
     public async Task Wiped_region_is_rebuilt_and_pages_as_documented()
     {
         using var folder = new TemporaryFolder();
+        var file = ShortDrill.Write(folder, "region-wipe", 60);
 
-        await RunAsync(folder, ShortDrill.Write(folder, "region-wipe", 60), [DrillCommand.WithAlerts]);
+        await FirstRow.AssertNamesFaultAsync(
+            drilled.Node, () => RunAsync(folder, file, [DrillCommand.WithAlerts]),
+            @"do: region-\S+ PimRegionQuarantined", @"region: \w+ (quarantined|rebuilding) PimRegionQuarantined");
     }
 
     [Fact]

@@ -20,7 +20,8 @@ internal static class Dashboard
                    select ($"{Path.GetFileNameWithoutExtension(path)}: {panel.GetProperty("title").GetString()}", ExpressionOf(target))];
     }
 
-    private static string ExpressionOf(JsonElement target) =>
+    /// <summary>The query of a panel's target.</summary>
+    public static string ExpressionOf(JsonElement target) =>
         target.GetProperty("expr").GetString()!
             .Replace("$__rate_interval", RateInterval, StringComparison.Ordinal).Replace("$cluster", ".*", StringComparison.Ordinal);
 }

@@ -21,11 +21,17 @@ public sealed class DashboardTests
         var phone = PhoneSteps.NewPhone(node.Gateway, account);
         await node.AllRegionsVoteAsync();
         await node.Administration.CollectGarbagePageAsync(null, 10, examinesAll: false, TimeSpan.FromMinutes(10), TestContext.Current.CancellationToken);
-        await using var prometheus = await PrometheusProcess.StartNewAsync(node.AdministrationAddress, Path.Combine(Checkout.Monitoring, "alerts.yaml"));
+        var prometheus = await PrometheusProcess.StartNewAsync(node.AdministrationAddress, Path.Combine(Checkout.Monitoring, "alerts.yaml"));
+        await using var row = new FirstRow(prometheus);
 
         await EveryQueryAnswersAsync(prometheus, phone);
         await MetricsAreCleanAndFewAsync(node);
         Assert.Empty(await prometheus.FiringAsync());
+        await row.AwaitAsync("the first row is green", lines => lines.SequenceEqual(FirstRow.Healthy));
+
+        // Prometheus returns a sample for five minutes after its scrapes have stalled, and nothing after a day.
+        AssertNothingIsGreen(await row.ReadAsync(TimeProvider.System.GetUtcNow().AddMinutes(4)));
+        AssertNothingIsGreen(await row.ReadAsync(TimeProvider.System.GetUtcNow().AddDays(1)));
 
         using (RegionLock.Take(node.RegionFolder("alpha")))
         using (RegionLock.Take(node.RegionFolder("beta")))
@@ -38,6 +44,22 @@ public sealed class DashboardTests
         Directory.Delete(node.RegionFolder("gamma"), recursive: true);
         await FiresAsync(prometheus, "PimRegionQuarantined");
         Assert.DoesNotContain("PimIntegrityViolation", await prometheus.FiringAsync());
+        await row.AwaitAsync(
+            "the first row names the region",
+            lines => lines.Contains("risk: Yes") && lines.Contains("do: region-quarantined PimRegionQuarantined") && !lines.Contains("region: gamma healthy"));
+
+        await node.KillAsync();
+        await row.AwaitAsync("the first row shows the dead node", lines => lines.Contains("do: process-down PimProcessDown"));
+        var dead = await row.ReadAsync();
+        AssertNothingIsGreen(dead);
+        Assert.Contains("served: No", dead);
+        Assert.Contains("region: alpha no metrics PimNoPhoneServed", dead);
+    }
+
+    private static void AssertNothingIsGreen(List<string> lines)
+    {
+        Assert.Empty(lines.Intersect(FirstRow.Healthy));
+        Assert.Contains("do: no-silo-reports PimNoPhoneServed", lines);
     }
 
     private static async Task EveryQueryAnswersAsync(PrometheusProcess prometheus, Phone phone)

@@ -68,14 +68,15 @@ internal sealed class PrometheusProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks for the values of an expression now.</summary>
+    /// <summary>Asks for the values of an expression, now or at a time.</summary>
     /// <returns>One for each series, with its labels; none also while Prometheus is starting.</returns>
-    public async Task<IReadOnlyList<(string Labels, double Value)>> TryQueryAsync(string expression)
+    public async Task<IReadOnlyList<(string Labels, double Value)>> TryQueryAsync(string expression, DateTimeOffset? time = null)
     {
+        var moment = time is null ? null : FormattableString.Invariant($"&time={time.Value.ToUnixTimeSeconds()}");
         try
         {
             using var answer = await _http.GetAsync(
-                new Uri($"api/v1/query?query={Uri.EscapeDataString(expression)}", UriKind.Relative), TestContext.Current.CancellationToken);
+                new Uri($"api/v1/query?query={Uri.EscapeDataString(expression)}{moment}", UriKind.Relative), TestContext.Current.CancellationToken);
             if (answer.StatusCode is HttpStatusCode.ServiceUnavailable)
                 return [];
             var body = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);

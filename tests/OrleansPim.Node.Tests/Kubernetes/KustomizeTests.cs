@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
+using k8s;
 using k8s.Models;
 using OrleansPim.TestKit.Programs;
 using OrleansPim.Tests.Silo;
@@ -26,7 +28,8 @@ public sealed class KustomizeTests
         Assert.All(pods.SelectMany(pod => pod.Containers.Concat(pod.InitContainers ?? [])), container =>
         {
             Assert.Equal($"registry.team.test/orleanspim/node:{Project.Version}", container.Image);
-            var told = (container.EnvFrom ?? []).Select(source => source.ConfigMapRef?.Name ?? source.SecretRef.Name)
+            var told = (container.EnvFrom ?? []).Where(source => source.ConfigMapRef?.Optional != true)
+                .Select(source => source.ConfigMapRef?.Name ?? source.SecretRef.Name)
                 .Concat((container.Env ?? []).Select(variable => variable.ValueFrom?.SecretKeyRef?.Name).OfType<string>());
 
             // The one that a person makes before a restore.
@@ -66,6 +69,24 @@ public sealed class KustomizeTests
         Assert.Equal(Manifests.ClusterCertificate.Values.Order(), secret.Data.Keys.Select(file => $"/certificates/{file}").Order());
         Assert.Equal(["orleanspim-collector", "orleanspim-gateway", "orleanspim-silo"], NamesOfThoseWithCertificate(objects));
         Assert.Empty(NamesOfThoseWithCertificate(before));
+    }
+
+    [Fact]
+    public async Task Component_for_mutual_TLS_gives_the_pods_of_the_chart()
+    {
+        using var copy = await CopyAsync();
+        await RunAsync(copy, "sh", "k8s/mutual-tls/new-certificates.sh");
+        File.AppendAllText(Path.Combine(copy.Path, "k8s/overlays/region-east/kustomization.yaml"), "components:\n  - ../../mutual-tls\n");
+
+        var patched = Manifests.Read(await BuildAsync(copy, "overlays/region-east"));
+        var rendered = Manifests.Read(await Helm.RenderAsync("mixed", "vault.enabled=false"));
+
+        Assert.Equal(Describe(rendered), Describe(patched));
+
+        // Kustomize appends a hash to the names of settings and keys.
+        static IEnumerable<string> Describe(List<object> objects) => PodsOf(objects)
+            .Select(pod => Regex.Replace(KubernetesJson.Serialize(pod), "(orleanspim-(?:silo|gateway|collector))-[a-z0-9]{10}\"", "$1\""))
+            .Order(StringComparer.Ordinal);
     }
 
     [Fact]

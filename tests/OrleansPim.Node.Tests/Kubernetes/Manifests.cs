@@ -14,12 +14,11 @@ internal static class Manifests
         "gateway.envoyproxy.io/v1alpha1/BackendTrafficPolicy",
     }.ToDictionary(kind => kind, _ => typeof(Dictionary<string, object>));
 
-    /// <summary>Every file of objects, except the canary's: kustomize completes those, and <c>tests/kubernetes</c> checks the result.</summary>
+    /// <summary>Every file of objects for kustomize, except the canary's: kustomize completes those, and <c>tests/kubernetes</c> checks the result.</summary>
     public static IReadOnlyList<string> Files { get; } =
     [
-        .. Repository.Files(".yaml").Where(path => path.StartsWith("k8s/", StringComparison.Ordinal)
-            && !path.StartsWith("k8s/canary/", StringComparison.Ordinal)
-            && !path.StartsWith("k8s/monitoring/", StringComparison.Ordinal) && !path.EndsWith("/kustomization.yaml", StringComparison.Ordinal)),
+        .. Repository.Files(".yaml").Where(path => path.Split('/') is ["k8s", not ("canary" or "monitoring" or "templates" or "examples"), _, ..]
+            && !path.EndsWith("/kustomization.yaml", StringComparison.Ordinal)),
     ];
 
     /// <summary>Every object.</summary>

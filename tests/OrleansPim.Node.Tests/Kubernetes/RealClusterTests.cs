@@ -19,7 +19,10 @@ public sealed class RealClusterTests
     public Task Canary_starts_beside_the_running_pods_and_is_aborted_or_replaces_them() => RunAsync("canary");
 
     [Fact]
-    public Task Deployment_starts_and_survives_pod_deletion_a_rolling_upgrade_and_a_total_loss()
+    public Task Helm_replaces_no_key_and_starts_no_stopped_service() => RunAsync("chart");
+
+    [Fact]
+    public Task Deployment_starts_and_survives_pod_deletion_an_upgrade_a_reinstall_and_the_loss_of_regions()
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
         return RunAsync("lifecycle");

@@ -65,7 +65,7 @@ internal static class Checklist
         new ManualLine("mail", "If the service sends mail, its domain passes SPF, DKIM and DMARC, and the provider's limits are set.",
             "Set Pim:Mail:DailyLimit, or invitations may use up the mails for sign-in links. Then run pim mail test as in docs/deploy/mail.md."),
         new ManualLine("alerts", "Prometheus runs the shipped alerts, and a page reaches an operator.",
-            "Install k8s/monitoring, and send a test alert."),
+            "Install k8s/monitoring (with Helm: monitoring.enabled), and send a test alert."),
     ];
 
     /// <summary>Checks the lines that need these facts.</summary>

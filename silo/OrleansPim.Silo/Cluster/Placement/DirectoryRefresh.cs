@@ -41,7 +41,11 @@ internal sealed class DirectoryRefresh(LocalSubscribers subscribers, HomeViews v
     private async Task RegisterAsync(IGrainContext activation)
     {
         var registered = await directory.Register(activation.Address);
-        if (registered is not null && !registered.Matches(activation.Address))
-            activation.Scheduler.QueueAction(() => (activation.GrainInstance as SubscriberGrain)?.Move(isUrgent: true, isRegistered: false));
+        if (registered is null || registered.Matches(activation.Address))
+            return;
+        if (activation.GrainInstance is SubscriberGrain grain)
+            activation.Scheduler.QueueAction(() => grain.Move(isUrgent: true, isRegistered: false));
+        else
+            activation.Deactivate(new DeactivationReason(DeactivationReasonCode.DuplicateActivation, "Another activation is registered."));
     }
 }

@@ -7,13 +7,15 @@ using OrleansPim.Silo.Settings;
 namespace OrleansPim.Silo.Hosting.Doctor;
 
 /// <summary><c>pim doctor</c>, and the same diagnosis for a process that refuses to start. It changes nothing.</summary>
-internal sealed class DoctorRun(NodeSettings settings, RegionSurvey regions, VaultSurvey vault)
+internal sealed class DoctorRun(NodeSettings settings, RegionSurvey regions, VaultSurvey vault, IConfiguration configuration)
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
     };
+
+    private readonly KubernetesAdvice? _kubernetes = KubernetesAdvice.Find(configuration);
 
     /// <summary>Reads the vault, the data folder and the regions.</summary>
     public async Task<Situation> ObserveAsync(CancellationToken cancellationToken)
@@ -38,7 +40,8 @@ internal sealed class DoctorRun(NodeSettings settings, RegionSurvey regions, Vau
     /// <summary>Adds the command of this diagnosis to a refusal that has advice of its own.</summary>
     public StartRefusedException Refer(StartRefusedException refusal)
     {
-        var command = CommandLines.Of(settings, settings.Vault.Path.Length > 0 ? Path.GetFullPath(settings.Vault.Path) : null).Pim("doctor");
+        var place = settings.Vault.Path.Length > 0 ? Path.GetFullPath(settings.Vault.Path) : null;
+        var command = _kubernetes?.TranslateCommand("pim doctor") ?? CommandLines.Of(settings, place).Pim("doctor");
         string[] lines = [refusal.Message.TrimEnd(), "For the state of the regions, the data folder and the vault, run:", $"  {command}"];
         return new(refusal.ExitCode, string.Join(Environment.NewLine, lines), refusal.InnerException);
     }
@@ -47,8 +50,12 @@ internal sealed class DoctorRun(NodeSettings settings, RegionSurvey regions, Vau
     public async Task<StartRefusedException> RefuseAsync(string reason, NodeExitCode exitCode, CancellationToken cancellationToken) =>
         Refuse(reason, await ObserveAsync(cancellationToken), exitCode);
 
-    private Verdict Decide(Situation found) =>
-        Triage.Decide(found, CommandLines.Of(settings, found.Vault is { Condition: not VaultCondition.Unnamed, Place.Length: > 0 } ? found.Vault.Place : null));
+    private Verdict Decide(Situation found)
+    {
+        var isVaultNamed = found.Vault is { Condition: not VaultCondition.Unnamed, Place.Length: > 0 };
+        var lines = CommandLines.Of(settings, isVaultNamed ? found.Vault.Place : null);
+        return _kubernetes is null ? Triage.Decide(found, lines) : _kubernetes.Decide(found, lines);
+    }
 }
 
 /// <summary>Adds the diagnosis.</summary>

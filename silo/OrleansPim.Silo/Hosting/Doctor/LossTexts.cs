@@ -10,6 +10,9 @@ internal static class LossTexts
     public const string Devices =
         "Devices keep their copies: in each account that may lack changes, listings without a sync token pause until its owner confirms.";
 
+    public const string NameVault =
+        "Add the vault's settings (Pim__Vault__...) with a read credential. Only if there never was a vault, set Pim__Vault__Enabled=false.";
+
     public const string LostHistory = "No current data. The older history that only the vault had stays lost.";
 
     private const string LaterHolds = "A phone that has seen a lost change may put its subscriber on hold later: `pim impact` then prints the command.";

@@ -169,8 +169,7 @@ internal sealed class Triage
 
     private string DescribeVaultRemedy() => Vault.Condition switch
     {
-        VaultCondition.Unnamed =>
-            "Add the vault's settings (Pim__Vault__...) with a read credential. Only if there never was a vault, set Pim__Vault__Enabled=false.",
+        VaultCondition.Unnamed => LossTexts.NameVault,
         VaultCondition.Unreachable => "Make the vault readable. Only if it is permanently lost, set an empty storage location in Pim:Vault.",
         _ => "Keep that vault, and set the right storage location in Pim:Vault, or an empty one.",
     };

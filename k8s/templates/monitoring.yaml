@@ -1,0 +1,21 @@
+{{- if .Values.monitoring.enabled }}
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: orleanspim
+  namespace: {{ .Values.monitoring.namespace }}
+  {{- with .Values.monitoring.labels }}
+  labels: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec: {{- .Files.Get "monitoring/alerts.yaml" | trim | nindent 2 }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: orleanspim-dashboards
+  namespace: {{ .Values.monitoring.namespace }}
+  labels:
+    # Grafana's sidecar discovers the dashboards by this label.
+    grafana_dashboard: "1"
+data: {{- (.Files.Glob "monitoring/dashboards/*.json").AsConfig | nindent 2 }}
+{{- end }}
