@@ -20,7 +20,15 @@ internal sealed class ScriptGenerator
     private ScriptGenerator(int seed) => _random = new SeededRandom((ulong)seed);
 
     /// <summary>Every tenth seed runs in a cluster.</summary>
-    public static Script Generate(int seed) => new(IsCluster: seed % 10 == 0, new ScriptGenerator(seed).ChooseSteps());
+    public static Script Generate(int seed)
+    {
+        var steps = new ScriptGenerator(seed).ChooseSteps();
+        var isCluster = seed % 10 == 0;
+        return new Script(isCluster, isCluster ? [.. steps.Select(AddPartition)] : steps);
+    }
+
+    private static Step AddPartition(Step step, int index) =>
+        step.Verb == "add" && index % 3 == 0 ? Step.Parse(DeviceSteps.AddInPartition + $"{step}"[step.Verb.Length..]) : step;
 
     private List<Step> ChooseSteps()
     {

@@ -4,6 +4,8 @@ using OrleansPim.Clustering.Hosting;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Silo.Cluster.Placement;
+using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
@@ -160,6 +162,33 @@ internal sealed class Deployment : IAsyncDisposable
     public async Task<Answer?> AdministerAsync(string method, string path, string? json = null) =>
         Silo is { IsServing: true, Administration: { } address } ? await SendAsync(address, method, path, json) : null;
 
+    /// <summary>Runs an action while the silos cannot reach each other, and each has taken over the other's subscribers.</summary>
+    public async Task InPartitionAsync(Func<Task> action)
+    {
+        if (Find(FirstSilo) is not { IsServing: true } first || Find(SecondSilo) is not { IsServing: true } second)
+        {
+            await action();
+            return;
+        }
+
+        var partition = first.Node.Services.GetRequiredService<PartitionFault>();
+        ServiceProcess[] silos = [first, second];
+        partition.Inject(FaultInjector.MaximumDuration);
+        try
+        {
+            await Eventually.HoldsAsync("both silos find the other silent", () => silos.All(MissesSilo));
+            await action();
+        }
+        finally
+        {
+            partition.Heal();
+        }
+
+        await Eventually.HoldsAsync("the silos hear each other again", () => !silos.Any(MissesSilo));
+
+        static bool MissesSilo(ServiceProcess silo) => silo.Node.Services.GetRequiredService<SiloAnswers>().Silent.Count > 0;
+    }
+
     /// <summary>Waits until a copy of the regions from before this call is old enough for rollback detection.</summary>
     public async Task OutdateCopiesAsync()
     {
@@ -237,8 +266,13 @@ internal sealed class Deployment : IAsyncDisposable
         _vaultAddress ??= $"http://127.0.0.1:{FreePort.Take()}";
         if (member is VaultProcess)
             settings["Pim__Admin__Url"] = _vaultAddress;
-        if (member is FirstSilo or SecondSilo)
-            settings["Pim__Vault__Url"] = _vaultAddress;
+        if (member is not (FirstSilo or SecondSilo))
+            return settings;
+        settings["Pim__Vault__Url"] = _vaultAddress;
+
+        // A silo that is declared dead during a partition would end the test's process.
+        settings["Pim__Faults__Allowed"] = "true";
+        settings["Pim__Membership__MissedProbes"] = "100";
         return settings;
     }
 }

@@ -8,11 +8,15 @@ namespace OrleansPim.Tests.Lifetimes.Steps;
 /// <summary>What people do on their devices. Each change is followed by one sync of its device, which may fail.</summary>
 internal static class DeviceSteps
 {
+    /// <summary>The step <c>add</c> while the silos of a cluster cannot reach each other. The generator puts it in the place of some of those.</summary>
+    public const string AddInPartition = "add-in-partition";
+
     private const int PhotosInFolder = 21;
 
     public static IReadOnlyList<StepKind> All { get; } =
     [
         new("add", 22, choose => $"{choose.Device()} {choose.UpTo(4)}", StepKind.OfDevice(AddAsync)) { IsAlwaysOn = true },
+        new(AddInPartition, 0, choose => $"{choose.Device()} {choose.UpTo(4)}", StepKind.OfDevice(AddInPartitionAsync)) { IsAlwaysOn = true },
         new("sync", 10, choose => choose.Device(), StepKind.OfDevice((life, device, _) => life.Checker.SyncAsync(device))) { IsAlwaysOn = true },
         new("edit", 8, choose => $"{choose.Device()} {choose.UpTo(9)}", StepKind.OfDevice(EditAsync)),
         new("delete", 6, choose => $"{choose.Device()} {choose.UpTo(9)}", StepKind.OfDevice(DeleteAsync)),
@@ -38,6 +42,15 @@ internal static class DeviceSteps
         foreach (var kind in Device.KindsOf(device.Kind))
             Add(life, device, kind, step.Number(2));
         return life.Checker.SyncAsync(device);
+    }
+
+    // The syncs after the partition reach the usual silo again, whose memory is from before it.
+    private static async Task AddInPartitionAsync(Lifetime life, Device device, Step step)
+    {
+        await life.Checker.SyncAsync(device);
+        await life.Service.InPartitionAsync(() => AddAsync(life, device, step));
+        foreach (var own in device.Account.Devices)
+            await life.Checker.SyncAsync(own);
     }
 
     private static Task EditAsync(Lifetime life, Device device, Step step) =>
