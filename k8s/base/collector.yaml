@@ -35,6 +35,7 @@ spec:
             prometheus.io/scrape: "true"
             prometheus.io/port: "8081"
             prometheus.io/path: /metrics
+            kubectl.kubernetes.io/default-container: pim
         spec:
           serviceAccountName: orleanspim-collector
           restartPolicy: Never

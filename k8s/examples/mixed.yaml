@@ -11,6 +11,7 @@ regions:
   - name: beta
     s3: {bucket: example-pim-beta, region: eu-central-1, owner: "111122223333"}
   - name: gamma
-    s3: {bucket: example-pim-gamma, region: eu-west, endpoint: "https://s3.storage.example.com"}
+    # docs/reference/providers.md says which providers need withoutVersioning or virtualHosted.
+    s3: {bucket: example-pim-gamma, region: eu-west, endpoint: "https://s3.storage.example.com", withoutVersioning: false}
 vault:
   azure: {containerUri: "https://pimvault.blob.core.windows.net/vault"}

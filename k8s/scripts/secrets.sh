@@ -36,8 +36,8 @@ refuse() { fail "$* No Secret was changed."; }
 
 # fingerprint FILE: prints what identifies a credential, however it is written.
 fingerprint() {
-    part=$(tr -d '\r' <"$1" | sed -n 's/.*sig=\([^& ]*\).*/\1/p; s/^ *aws_access_key_id *= *\([^ ]*\).*/\1/p; s/.*AccountKey=\([^;]*\).*/\1/p')
-    [ -n "$part" ] || refuse "$1 holds neither a SAS token nor an aws_access_key_id."
+    part=$(tr -d '\r' <"$1" | sed -n 's/.*sig=\([^& ]*\).*/\1/p; s/^ *aws_secret_access_key *= *\([^ ]*\).*/\1/p; s/.*AccountKey=\([^;]*\).*/\1/p')
+    [ -n "$part" ] || refuse "$1 holds neither a SAS token nor an aws_secret_access_key."
     printf '%s' "$part" | openssl sha256
 }
 

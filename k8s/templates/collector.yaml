@@ -27,6 +27,7 @@ spec:
             orleanspim/regions: "true"
           annotations:
             {{- include "orleanspim.scrape" . | nindent 12 }}
+            kubectl.kubernetes.io/default-container: pim
         spec:
           serviceAccountName: orleanspim-collector
           restartPolicy: Never

@@ -19,7 +19,7 @@ write_credentials() {
     cp k8s/examples/mixed.yaml pim/values.yaml
     mkdir pim/{silo,collector,vault,pruner,reader}
     for file in {silo,collector,vault}/alpha {vault,pruner,reader}/vault; do echo "sv=1&sig=${file/\//-}" >"pim/$file"; done
-    for file in {silo,collector,vault}/{beta,gamma}; do printf '[default]\naws_access_key_id = %s\naws_secret_access_key = x\n' "${file/\//-}" >"pim/$file"; done
+    for file in {silo,collector,vault}/{beta,gamma}; do printf '[default]\naws_access_key_id = pim\naws_secret_access_key = %s\n' "${file/\//-}" >"pim/$file"; done
 }
 
 shared_credential_is_refused() {

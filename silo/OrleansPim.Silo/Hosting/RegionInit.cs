@@ -72,7 +72,8 @@ internal sealed class RegionInit(
         {
             throw new StartRefusedException(
                 NodeExitCode.Failed, $"The store of region {region.Name} could not be created: "
-                    + $"{exception.Message} Fix the cause, then run this command again.", exception);
+                    + $"{exception.Message} Fix the cause, then run this command again. "
+                    + "If this credential may not create it, create the empty container or bucket yourself: the silos then rebuild it.", exception);
         }
     }
 }

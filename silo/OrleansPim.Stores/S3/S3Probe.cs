@@ -222,7 +222,9 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
             continuation = page.Lines.Count == 0 ? page.Continuation : null;
         }
 
-        return names.SequenceEqual(ListedNames) ? null : "A listing in pages of two did not return every object once and in order.";
+        return names.SequenceEqual(ListedNames)
+            ? null
+            : "A listing in pages of two did not return every object once and in order. Some servers, such as SeaweedFS, need a bucket without versioning.";
     }
 
     private async Task<BlobVersion> RequireAsync(string name, CancellationToken cancellationToken) =>

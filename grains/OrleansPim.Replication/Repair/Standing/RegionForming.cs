@@ -34,7 +34,7 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
             return;
 
         foreach (var region in regions.Regions)
-            await region.Store.CreateAsync(cancellationToken);
+            await CreateStoreAsync(region, cancellationToken);
         findings = await configuration.LookAsync(cancellationToken);
         var deployment = deployments.Count == 1 ? deployments[0] : restored ?? context.Ids.NextId();
 
@@ -105,4 +105,17 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
     {
         SealStage = regions.Seals.Stage,
     };
+
+    // A store does not know its region, and the operator must know which one to fix.
+    private static async Task CreateStoreAsync(Region region, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await region.Store.CreateAsync(cancellationToken);
+        }
+        catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Denied)
+        {
+            throw new RegionUnavailableException(exception.Reason, $"Region {region.Name}: {exception.Message}", exception);
+        }
+    }
 }

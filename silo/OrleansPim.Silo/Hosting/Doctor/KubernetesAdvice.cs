@@ -27,17 +27,25 @@ internal sealed class KubernetesAdvice(string namespaceName)
         // A job has no data folder that could remember a deployment, so only the vault can tell a loss from a new start.
         var mayHideLoss = verdict.Kind == VerdictKind.NoDeployment && found.Vault.Condition == VaultCondition.Unnamed;
         var safer = mayHideLoss ? $"If it has ever stored data, first check again with the vault. {NameVault}" : verdict.Safer;
-        return verdict with { Steps = [.. steps], Safer = safer is null ? null : TranslateText(safer), Loss = TranslateText(verdict.Loss) };
+        var omitted = IsCluster(found) ? Observations.Of(found.Folder) : null;
+        return verdict with
+        {
+            Observations = [.. verdict.Observations.Where(line => line != omitted)],
+            Steps = [.. steps],
+            Safer = safer is null ? null : TranslateText(safer),
+            Loss = TranslateText(verdict.Loss),
+        };
     }
 
     /// <summary>Rewrites one command of <c>pim</c>.</summary>
     public string TranslateCommand(string command) => Script + command[Program.Length..].Replace(KeyOption, string.Empty, StringComparison.Ordinal);
 
+    private static bool IsCluster(Situation found) => found.Regions.All(region => region.Place is null);
+
     // A cluster that was lost with its Secrets has no keys for the silos, and a restore leaves them only in its own pod.
     private static IEnumerable<Step> AddKeyRestore(Verdict verdict, Situation found)
     {
-        var isCluster = found.Regions.All(region => region.Place is null);
-        var lacksKeys = isCluster && !found.HasKeysInSettings && found.Vault.HasRecoveryKey;
+        var lacksKeys = IsCluster(found) && !found.HasKeysInSettings && found.Vault.HasRecoveryKey;
         if (!lacksKeys || verdict.Kind is not (VerdictKind.FullRestore or VerdictKind.ResumeRestore))
             return verdict.Steps;
         return verdict.Steps.Prepend(new Step("The Secrets have no keys. Restore them from the vault:", "pim vault restore --keys"));
@@ -49,6 +57,7 @@ internal sealed class KubernetesAdvice(string namespaceName)
 
         // The silos of this verdict take the quarantine while they wait, and are not ready before it.
         Triage.StartText when kind == VerdictKind.Quarantine => new("Start the service, unless it runs:", $"{Script}start --no-wait"),
+        _ when kind == VerdictKind.NoDeployment => TranslateCommands(step with { Text = "If it is new, run `pim init`. If all its data is lost, run:" }),
         Triage.StartText => new("Start the service, unless it runs:", $"{Script}start"),
         LossTexts.NameVault => new(NameVault),
         _ => TranslateCommands(step),

@@ -18,7 +18,8 @@ internal static class Observations
         _ => "is not in use.",
     }).TrimEnd();
 
-    private static string Of(FolderEvidence folder) => $"The data folder {folder.Path} " + folder switch
+    /// <summary>The line for the data folder.</summary>
+    public static string Of(FolderEvidence folder) => $"The data folder {folder.Path} " + folder switch
     {
         { Failure: not null } => "cannot be read.",
         { Damage: not null } => "has a file that cannot be used.",

@@ -42,6 +42,7 @@ public sealed class KubernetesAdviceTests
         var verdict = Decide(TotalLoss.Predict() with { Vault = new VaultEvidence(string.Empty, VaultCondition.Unnamed) });
 
         Assert.Contains("~/pim/reader/vault", verdict.Safer, StringComparison.Ordinal);
+        Assert.Contains($"`{Script}init`", verdict.ToText(), StringComparison.Ordinal);
     }
 
     [Fact]
