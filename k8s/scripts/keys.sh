@@ -5,7 +5,8 @@ fetch_keys() (
     job=keys-$(date -u +%Y%m%d-%H%M%S)
     create_job cronjob/orleanspim-recovery "$job" stdin doctor --recovery-key - || exit
     trap 'kube delete job "$job" --cascade=foreground >/dev/null' EXIT
-    trap 'exit 1' INT TERM
+    trap 'exit 1' HUP INT TERM
+    kube patch job "$job" --type merge --patch '{"spec": {"activeDeadlineSeconds": 1800}}' >/dev/null || exit
     kube wait "job/$job" --for 'jsonpath={.status.ready}=1' --timeout 15m >/dev/null || exit
     kube exec "job/$job" -- dotnet /app/pim/pim.dll vault restore --keys --print >"$scratch/keys" 2>"$scratch/report"
 )

@@ -19,6 +19,7 @@ shift
 umask 077
 scratch=$(mktemp -d)
 trap 'rm -r "$scratch"' EXIT
+trap 'exit 1' HUP INT TERM
 
 has_option() {
     option=$1
@@ -69,7 +70,11 @@ require_reader() {
 
 # init_regions ARGUMENT...: only the vault tells empty regions after a loss from those of a new deployment.
 init_regions() {
-    if ! has_option --recreate "$@" && exists configmap orleanspim-vault-location; then require_reader; fi
+    if exists configmap orleanspim-vault-location; then require_reader; fi
+    if ! $is_trial; then
+        secret=$(kube get deployment orleanspim-silo --output jsonpath='{..envFrom[*].secretRef.name}')
+        exists secret "$secret" || fail "The silos have no keys. Only for a new deployment, run $here/secrets.sh --new $namespace. Otherwise run the doctor."
+    fi
     with_reader run_job recovery "$@"
 }
 
@@ -94,8 +99,6 @@ restore_all() {
 # A production check needs a first collection and a first backup.
 first_start() {
     if $is_trial; then fail "A trial initializes itself."; fi
-    exists secret "$(kube get deployment orleanspim-silo --output jsonpath='{..envFrom[*].secretRef.name}')" ||
-        fail "The silos have no keys. For a new deployment, run: $here/secrets.sh --new $namespace"
     init_regions region init
     in_namespaces await_namespace
     run_job collector

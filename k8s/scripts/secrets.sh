@@ -8,6 +8,7 @@ usage='usage: secrets.sh [OPTION...] NAMESPACE [VAULT_NAMESPACE]
   --restored-keys       the same, but only for integrity keys and the sync token key
   --renew-certificate   issue a new certificate for mutual TLS
   --without-vault       a second cluster: create nothing for the vault
+VAULT_NAMESPACE is that of the installed chart, or else orleanspim-vault.
 The folder holds SAS tokens or AWS credentials files, for the roles without an identity:
   silo/REGION, collector/REGION, vault/REGION, vault/vault, pruner/vault, reader/vault
 It may also hold tls.crt and tls.key for the public host.'
@@ -31,6 +32,7 @@ cluster_namespace=$1 vault_namespace=${2:-orleanspim-vault}
 umask 077
 scratch=$(mktemp -d)
 trap 'rm -r "$scratch"' EXIT
+trap 'exit 1' HUP INT TERM
 
 refuse() { fail "$* No Secret was changed."; }
 
@@ -157,16 +159,24 @@ store_files() {
     fi
 }
 
+# Prints each certificate of a PEM file on one line.
+certificates() { tr -d '\r\n' | sed 's/-----END CERTIFICATE-----/&\
+/g' | grep .; }
+
+# Pods read a new certificate at once, and one from another CA would cut them off from each other.
+require_same_authority() {
+    kube get secret orleanspim-cluster-certificate --output go-template='{{index .data "ca.crt" | base64decode}}' >"$scratch/stored.crt"
+    certificates <"$scratch/stored.crt" >"$scratch/authorities"
+    if [ -e "$folder/cluster/ca.crt" ] && certificates <"$folder/cluster/ca.crt" | grep -q -x -F -f "$scratch/authorities"; then return; fi
+    refuse "$folder/cluster lacks the CA of the running cluster. To change the CA, stop the service, delete the Secret orleanspim-cluster-certificate," \
+        "and run this command again."
+}
+
 store_certificates() {
     namespace=$cluster_namespace own=$folder/cluster
-    if [ ! -e "$own/ca.crt" ] && exists secret orleanspim-cluster-certificate; then
-        ! $renews_certificate || fail "$own has no CA, and a certificate from a new one would split the cluster. Stop the service, and delete the Secret" \
-            "orleanspim-cluster-certificate. Then run this command again, and start the service."
-    else
+    if $renews_certificate || ! exists secret orleanspim-cluster-certificate; then
         mkdir -p "$own"
-        if $renews_certificate || [ ! -e "$own/tls.crt" ]; then
-            output=$(sh "$here/../mutual-tls/new-certificates.sh" "$own" 2>&1) || fail "$output"
-        fi
+        output=$(sh "$here/../mutual-tls/new-certificates.sh" "$own" 2>&1) || fail "$output"
         store "$namespace" generic orleanspim-cluster-certificate --from-file "$own/tls.crt" --from-file "$own/tls.key" --from-file "$own/ca.crt"
     fi
     [ ! -e "$folder/tls.crt" ] || store "$namespace" tls orleanspim-tls --cert "$folder/tls.crt" --key "$folder/tls.key"
@@ -179,12 +189,18 @@ create_namespace() {
     kubectl label namespace "$1" pod-security.kubernetes.io/enforce=restricted >/dev/null
 }
 
+namespace=$cluster_namespace
+if [ $# -eq 1 ] && exists deployment orleanspim-silo; then
+    installed=$(kube get deployment orleanspim-silo --output jsonpath='{.metadata.annotations.orleanspim/vault-namespace}')
+    if [ -n "$installed" ]; then vault_namespace=$installed; else has_vault=false; fi
+fi
 [ "$cluster_namespace" != "$vault_namespace" ] || refuse "The vault needs a namespace of its own."
 if $is_new; then mkdir -p "$folder"; fi
 [ -d "$folder" ] || refuse "The folder $folder does not exist. Set PIM_SECRETS to yours, or add --new for a new deployment."
 : >"$scratch/planned"
 : >"$scratch/outdated"
 check_credentials
+if $renews_certificate && exists secret orleanspim-cluster-certificate; then require_same_authority; fi
 if $is_new; then generate_keys; fi
 if [ -e "$folder/silo.secrets" ] || [ -e "$folder/gateway.secrets" ]; then
     for file in silo.secrets gateway.secrets; do [ -e "$folder/$file" ] || refuse "$folder/$file is missing."; done

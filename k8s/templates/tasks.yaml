@@ -1,7 +1,7 @@
 {{- if not .Values.trial.enabled }}
 {{- $credentials := include "orleanspim.credentialVolumes" (dict "root" . "secret" .Values.secrets.siloCredentials) }}
 # The jobs of this file are templates, which k8s/scripts/pim.sh and run-job.sh start. None runs on a schedule, or when it is installed.
-# This one initializes the regions before the first start. It creates nothing where a deployment has existed.
+# This one initializes the regions before a first start with kustomize. It does not read the vault, so never run it after a loss of all regions.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

@@ -69,7 +69,10 @@ script_keeps_keys() {
     fails_with 1 'has keys, so this deployment is not new' env PIM_SECRETS="$WORK/other" k8s/scripts/secrets.sh --new orleanspim-west
     mkdir other/silo
     cp pim/silo/beta other/silo
+    mkdir other/cluster
+    sh k8s/mutual-tls/new-certificates.sh other/cluster
     PIM_SECRETS=$WORK/other secrets
+    PIM_SECRETS=$WORK/other fails_with 1 'lacks the CA of the running cluster' secrets --renew-certificate
     mv pim/recovery-keys recovery-keys
     fails_with 1 'this deployment is not new' first_start 2
     echo 00000-00000-00000-00000-00000-00000-00000-00000 >pim/recovery-keys
@@ -84,7 +87,7 @@ script_keeps_keys() {
     sed -n 's/RecordKeys__0/RecordKeys__1/p' silo.secrets >>pim/silo.secrets
     secrets | grep 'orleanspim-vault rollout restart'
     sed -i /RecordKeys__1/d pim/silo.secrets
-    secrets --replace-keys
+    secrets --replace-keys --renew-certificate | grep 'orleanspim-cluster-certificate replaced'
     grep RecordKeys__1 pim/replaced-*-orleanspim-silo.secrets
 
     west patch secret orleanspim-gateway --patch '{"stringData": {"Pim__Mail__Password": "secret"}}'
@@ -97,7 +100,8 @@ script_keeps_keys() {
 unsafe_commands_are_refused() {
     fails_with 1 'takes no other option' pim vault restore --keys --dry-run
     fails_with 1 'and not --dry-run' pim vault restore --all --dry-run
-    fails_with 1 'This command reads the vault' env PIM_SECRETS="$WORK/other" k8s/scripts/pim.sh orleanspim-west init
+    PIM_SECRETS=$WORK/other fails_with 1 'This command reads the vault' pim init
+    PIM_SECRETS=$WORK/other fails_with 1 'This command reads the vault' pim region init --recreate alpha
     fails_with 1 'takes the place of the input' env PIM_ADMIN_TOKEN=token k8s/scripts/pim.sh orleanspim-west subscriber add --from -
     fails_with 1 'orleanspim-north has no OrleansPim' k8s/scripts/pim.sh orleanspim-north status
     prints '' kubectl get jobs --all-namespaces --output name
@@ -139,6 +143,8 @@ second_cluster_shares_the_keys() {
     documented deploy/kubernetes.md 'A second cluster' 1 2
     prints "$(west get secret orleanspim-gateway --output jsonpath='{.data}')" \
         kubectl --namespace orleanspim-north get secret orleanspim-gateway --output jsonpath='{.data}'
+    k8s/scripts/secrets.sh orleanspim-north >north.log
+    if grep orleanspim-vault north.log; then return 1; fi
     prints north kubectl --namespace orleanspim-north get configmap orleanspim-silo --output jsonpath='{.data.Pim__Cluster__Id}'
     uninstall orleanspim-north
     kubectl --namespace orleanspim-vault get deployment orleanspim-vault

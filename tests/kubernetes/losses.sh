@@ -72,7 +72,13 @@ everything_is_lost() {
     for name in "${REGIONS[@]}"; do empty_region "$name"; done
     documented operate/kubernetes.md 'Loss of Kubernetes' 1 2
     fails_with 1 'The silos have no keys' pim init
-    fails_with 1 'may not be a first start' pim region init
+    fails_with 1 'The silos have no keys' pim region init
+
+    # With the keys, only the vault stands in the way. The stop keeps the silos from starting with them.
+    pim stop
+    east create secret generic orleanspim-silo --from-env-file lost/silo.secrets
+    fails_with 1 'may not be a first start' pim init
+    east delete secret orleanspim-silo
     for name in "${REGIONS[@]}"; do region_is_empty "$name"; done
 }
 
