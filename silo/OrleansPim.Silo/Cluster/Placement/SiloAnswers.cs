@@ -28,14 +28,10 @@ internal sealed class SiloAnswers
     /// <summary>What remains of a raised limit after each beat: half of it after 7 s.</summary>
     private const double Decay = 0.99;
 
-    /// <summary>For how many beats the longest limit stays after a delay that needed it. A shorter one would cost a starved silo its leases.</summary>
-    private const int StarvedBeats = 300;
-
     private readonly Lock _gate = new();
     private readonly Dictionary<SiloAddress, Peer> _peers = [];
     private volatile HashSet<SiloAddress> _silent = [];
     private double _limitBeats;
-    private int _beatsUntilDecay;
 
     /// <summary>The silent silos. The set is replaced when it changes.</summary>
     public IReadOnlySet<SiloAddress> Silent => _silent;
@@ -56,10 +52,7 @@ internal sealed class SiloAnswers
     {
         lock (_gate)
         {
-            if (_beatsUntilDecay > 0)
-                _beatsUntilDecay--;
-            else
-                _limitBeats *= Decay;
+            _limitBeats *= Decay;
             foreach (var gone in _peers.Keys.Except(peers).ToList())
                 _peers.Remove(gone);
             var due = new List<SiloAddress>();
@@ -92,11 +85,7 @@ internal sealed class SiloAnswers
         var beats = Math.Max(0, delay / ProbeSchedule.Beat);
         var needed = SlownessFactor * beats * beats;
         lock (_gate)
-        {
             _limitBeats = Math.Clamp(needed, _limitBeats, ProbeSchedule.MostMisses);
-            if (needed >= ProbeSchedule.MostMisses)
-                _beatsUntilDecay = StarvedBeats;
-        }
     }
 
     /// <summary>Records that a probe could not be delivered, as to a process that has ended.</summary>

@@ -59,9 +59,7 @@ public sealed class SiloAnswersTests
         Assert.Empty(_answers.Silent);
 
         _answers.NoteAnswer(Victim, TimeSpan.Zero);
-        Beat(250, Healthy, Victim);
-        Assert.Equal(ProbeSchedule.Beat * ProbeSchedule.MostMisses, _answers.Patience);
-        Beat(250, Healthy, Victim);
+        Beat(200, Healthy, Victim);
         Assert.Equal(ProbeSchedule.Beat * SiloAnswers.FewestMisses, _answers.Patience);
     }
 
