@@ -2,8 +2,8 @@ namespace OrleansPim.Client;
 
 /// <summary>Finds the subscribers for whom a confirmed e-mail address stands in place of a user name.</summary>
 /// <remarks>
-/// The directory only proposes candidates, and each candidate's own ledger decides. A user name always means its own account, so no subscriber can take over
-/// another one's name by confirming it as an address.
+/// The address's record only proposes candidates, and each candidate's own ledger decides. A user name always means its own account, so no subscriber can take
+/// over another one's name by confirming it as an address.
 /// </remarks>
 internal static class ConfirmedAddresses
 {
@@ -34,7 +34,7 @@ internal static class ConfirmedAddresses
                 return new AddressOwners([], Failure: null);
             }
 
-            candidates = await client.FindCandidatesAsync(address, cancellationToken).ConfigureAwait(false);
+            candidates = await FindCandidatesAsync(client, address, cancellationToken).ConfigureAwait(false);
         }
         catch (PimException exception) when (exception is not InvalidException)
         {
@@ -80,6 +80,16 @@ internal static class ConfirmedAddresses
         if (owners.Failure is { } failure && !(isOwn && owners is { AreCandidatesRead: true, Found.Count: > 0 }))
             throw failure;
         return owners.Found is [var only] ? only : null;
+    }
+
+    // Until the records are built, after an upgrade or a recovery, the index of all profiles stands in.
+    private static async Task<EmailCandidates> FindCandidatesAsync(PimClient client, string address, CancellationToken cancellationToken)
+    {
+        var record = await client.FindNameAsync(AccountName.OfAddress(address), cancellationToken).ConfigureAwait(false);
+        if (record is { IsComplete: true })
+            return new EmailCandidates(record.Accounts, IsComplete: true);
+        var indexed = await client.FindCandidatesAsync(address, cancellationToken).ConfigureAwait(false);
+        return indexed with { Subscribers = [.. indexed.Subscribers.Union(record?.Accounts ?? [])] };
     }
 
     private static Task<SubscriberInfo?> FindInfoAsync(PimClient client, SubscriberId id, CancellationToken cancellationToken) =>

@@ -145,6 +145,15 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
         return await policy.ExecuteAsync(grain, (one, token) => one.FindAsync(address, token), isChange: false, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Reads the record of a name.</summary>
+    /// <returns><see langword="null"/> from the in-memory service and from silos before 0.7.0, which have no records.</returns>
+    internal async Task<NameCandidates?> FindNameAsync(AccountName name, CancellationToken cancellationToken)
+    {
+        if (await FindGrainAsync<INameDirectoryGrain>(0, cancellationToken).ConfigureAwait(false) is not { } names)
+            return null;
+        return await policy.ExecuteAsync(names, (one, token) => one.FindAsync(name, token), isChange: false, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <inheritdoc cref="IEmailDirectoryGrain.FindCandidatesAsync"/>
     internal async Task<EmailCandidates> FindCandidatesAsync(string address, CancellationToken cancellationToken)
     {

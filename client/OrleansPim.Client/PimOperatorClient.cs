@@ -34,8 +34,8 @@ public sealed class PimOperatorClient(PimClient client)
         return info.Suspension is null ? client.Bind(new CallerCredential(id, device, found.Stamp), isForPerson: false) : throw AccountSuspension.Refusal();
     }
 
-    /// <summary>Finds the latest owner of a phone number. Use it wherever a number from outside, such as a token's claim, selects an account.</summary>
-    /// <param name="number">The id of the number's first owner.</param>
+    /// <summary>Finds the holder of a phone number. Use it wherever a number from outside, such as a token's claim, selects an account.</summary>
+    /// <param name="number">The number's digits.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The account, which may be suspended or deleted; <see langword="null"/> if the number has none.</returns>
     /// <exception cref="PimException">An account cannot be read now.</exception>

@@ -2,19 +2,29 @@ using System.Globalization;
 
 namespace OrleansPim.Client;
 
-/// <summary>Finds the account that a phone number belongs to, for a carrier that uses numbers as subscriber ids.</summary>
+/// <summary>Finds the account that a phone number belongs to: by its record, or else among the accounts that have the number as their id.</summary>
 /// <remarks>
-/// An id is never reused. The first owner of a number (generation 1) has the number as id, the second one <c>NUMBER.2</c>, and so on. Each has a
-/// separate ledger, so no data of one owner can reach the next.
+/// An id is never reused. The first owner of a number (generation 1) may have the number as id, its successor <c>NUMBER.2</c>, and so on. Such an account
+/// needs no record, and has the number until it is recycled or gets another one.
 /// </remarks>
 internal static class RecycledNumbers
 {
-    // A full restore omits erased accounts, which leaves gaps in the generations. The search continues past this many missing ids.
+    // A full restore by version 0.6.0 omits erased accounts, which leaves gaps in the generations. The search continues past this many missing ids.
     private const int LongestGap = 4;
 
     /// <inheritdoc cref="PimOperatorClient.FindByNumberAsync"/>
-    public static async Task<SubscriberInfo?> FindByNumberAsync(this PimClient client, SubscriberId number, CancellationToken cancellationToken) =>
-        (await SearchAsync(client, number, cancellationToken).ConfigureAwait(false)).Owner;
+    public static async Task<SubscriberInfo?> FindByNumberAsync(this PimClient client, SubscriberId number, CancellationToken cancellationToken)
+    {
+        var record = new NameCandidates([], IsComplete: true);
+        if (PhoneNumbers.IsValid(number.Value))
+            record = await client.FindNameAsync(AccountName.OfNumber(number.Value), cancellationToken).ConfigureAwait(false) ?? record;
+        if (record.Accounts is [var first, ..] && await FindAsync(client, first, cancellationToken).ConfigureAwait(false) is { } holder && Has(holder, number))
+            return holder;
+        var search = await SearchAsync(client, number, cancellationToken).ConfigureAwait(false);
+        if (!record.IsComplete && search.Owner is not { DeletedAt: null })
+            throw new UnavailableException("The records of phone numbers are being rebuilt after a recovery. Try again later.");
+        return search.Owner;
+    }
 
     /// <summary>Whether an id is a phone number, which is written in digits alone.</summary>
     public static bool IsNumber(string id) => id.Length > 0 && id.All(char.IsAsciiDigit);
@@ -22,40 +32,51 @@ internal static class RecycledNumbers
     /// <summary>Whether an id has the form that recycling gives to a later owner of a phone number.</summary>
     public static bool IsOfLaterOwner(SubscriberId id) => id.Value.Split('.') is [var number, var suffix] && IsNumber(number) && IsNumber(suffix);
 
-    /// <summary>Returns the number of an account.</summary>
-    public static SubscriberId NumberOf(SubscriberInfo account) =>
-        account.Id.Value.EndsWith(Suffix(account.Generation), StringComparison.Ordinal) && account.Generation > 1
-            ? SubscriberId.Parse(account.Id.Value[..^Suffix(account.Generation).Length])
-            : account.Id;
+    /// <summary>Returns the number of an account; without one, the id of the first generation. It is empty if that id is a number that was removed.</summary>
+    public static string NumberOf(SubscriberInfo account)
+    {
+        var first = FirstIdOf(account).Value;
+        return account.Number switch
+        {
+            { Length: > 0 } number => number,
+            "" when IsNumber(first) => string.Empty,
+            _ => first,
+        };
+    }
 
     /// <summary>Returns the id of one of a number's owners, which may be too long to be valid.</summary>
     public static string IdOf(SubscriberId number, int generation) => generation == 1 ? number.Value : number.Value + Suffix(generation);
 
-    /// <summary>Returns the number's owner, and the generation that a new owner gets if there is none.</summary>
-    public static async Task<(SubscriberInfo? Owner, int Next)> SearchAsync(PimClient client, SubscriberId number, CancellationToken cancellationToken)
+    /// <summary>Searches the accounts whose ids derive from a number, or from another user name.</summary>
+    public static async Task<GenerationSearch> SearchAsync(PimClient client, SubscriberId number, CancellationToken cancellationToken)
     {
-        var next = 1;
-        for (var generation = 1; generation <= next + LongestGap && SubscriberId.TryParse(IdOf(number, generation), out var id); generation++)
+        var found = new GenerationSearch(Owner: null, Latest: null, Next: 1);
+        for (var generation = 1; generation <= found.Next + LongestGap && SubscriberId.TryParse(IdOf(number, generation), out var id); generation++)
         {
-            if (await client.Operator.FindAsync(id, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false) is not { } account)
+            if (await FindAsync(client, id, cancellationToken).ConfigureAwait(false) is not { } account)
                 continue;
+            found = found with { Next = generation + 1 };
 
             // An unrelated account may happen to have such an id.
-            if (!account.IsRecycled && (generation == 1 || account.Generation == generation))
-                return (account, generation);
-            next = generation + 1;
+            if (generation > 1 && account.Generation != generation)
+                continue;
+            found = found with { Owner = Has(account, number) ? account : null, Latest = account };
+
+            // A restore does not know whether an erased account was recycled, so a later one goes first.
+            if (found.Owner is { IsErased: false })
+                break;
         }
 
-        return (null, next);
+        return found;
     }
 
-    /// <summary>Whether an earlier owner of an account's number is linked to an identity.</summary>
+    /// <summary>Whether an earlier generation of an account is linked to an identity.</summary>
     public static async Task<bool> IsFormerOwnerAsync(this PimClient client, SubscriberInfo account, Guid identity, CancellationToken cancellationToken)
     {
-        for (var generation = 1; generation < account.Generation; generation++)
+        for (var generation = 1; generation < account.Generation && !account.AdmitsFormerHolder; generation++)
         {
-            var id = SubscriberId.Parse(IdOf(NumberOf(account), generation));
-            var former = await client.Operator.FindAsync(id, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+            var id = SubscriberId.Parse(IdOf(FirstIdOf(account), generation));
+            var former = await FindAsync(client, id, cancellationToken).ConfigureAwait(false);
             if (former?.SignIn?.ProviderIdentity == identity)
                 return true;
         }
@@ -63,5 +84,23 @@ internal static class RecycledNumbers
         return false;
     }
 
+    // An account with a number of its own keeps its user name when that number is recycled.
+    private static bool Has(SubscriberInfo account, SubscriberId name) =>
+        IsNumber(name.Value) ? !account.IsRecycled && NumberOf(account) == name.Value : !account.IsRecycled || account.Number is { Length: > 0 };
+
+    private static SubscriberId FirstIdOf(SubscriberInfo account) =>
+        account.Id.Value.EndsWith(Suffix(account.Generation), StringComparison.Ordinal) && account.Generation > 1
+            ? SubscriberId.Parse(account.Id.Value[..^Suffix(account.Generation).Length])
+            : account.Id;
+
+    private static Task<SubscriberInfo?> FindAsync(PimClient client, SubscriberId id, CancellationToken cancellationToken) =>
+        client.Operator.FindAsync(id, ReadConsistency.Linearizable, cancellationToken);
+
     private static string Suffix(int generation) => string.Create(CultureInfo.InvariantCulture, $".{generation}");
 }
+
+/// <summary>What the accounts whose ids derive from a number say about it.</summary>
+/// <param name="Owner">The one that has the number; <see langword="null"/> if none has.</param>
+/// <param name="Latest">The latest one that was found.</param>
+/// <param name="Next">The generation after those that were found.</param>
+internal sealed record GenerationSearch(SubscriberInfo? Owner, SubscriberInfo? Latest, int Next);

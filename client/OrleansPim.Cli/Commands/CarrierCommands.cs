@@ -7,7 +7,7 @@ using OrleansPim.Contracts.Subscribers;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim subscriber plan|recycle|drop-outbox</c> and <c>pim operator grant|undo</c>.</summary>
+/// <summary><c>pim subscriber plan|number|recycle|drop-outbox</c> and <c>pim operator grant|undo</c>.</summary>
 internal static class CarrierCommands
 {
     private static readonly string[] Units = ["MiB", "GiB", "TiB"];
@@ -41,6 +41,33 @@ internal static class CarrierCommands
                 printer.Line($"Plan of {account.Id}: {PlanText.Describe(account.Plan)}. {RoomReport.Describe(account.UsedBytes)} are used.");
                 if (account.UsedBytes > account.Plan.Quota)
                     printer.Hint("The account is above its quota. It keeps its data, and can add more only after deleting some.");
+            });
+        return command;
+    }
+
+    public static Command CreateNumber(CommandContext context)
+    {
+        var id = Id();
+        var number = new Argument<string?>("number") { Description = "The new phone number.", Arity = ArgumentArity.ZeroOrOne };
+        var remove = new Option<bool>("--remove") { Description = "Take the number from the account, so that another one can get it." };
+        var command = new Command("number", "Show or change an account's phone number. Its id, devices and shares stay.") { id, number, remove };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(remove) && result.GetValue(number) is not null)
+                result.AddError("Specify a number or --remove, not both.");
+        });
+        context.SetAction(
+            command,
+            (client, parsed, cancellationToken) => (parsed.GetValue(remove), parsed.GetValue(number)) switch
+            {
+                (true, _) => new CarrierClient(client).RemoveNumberAsync(parsed.GetRequiredValue(id), cancellationToken),
+                (_, { } digits) => new CarrierClient(client).SetNumberAsync(parsed.GetRequiredValue(id), digits, cancellationToken),
+                _ => new CarrierClient(client).GetAsync(parsed.GetRequiredValue(id), cancellationToken),
+            },
+            static (printer, account) =>
+            {
+                var hasNumber = account is { IsRecycled: false, Number.Length: > 0 } && account.Number.All(char.IsAsciiDigit);
+                printer.Line(hasNumber ? $"The account {account.Id} has the number {account.Number}." : $"The account {account.Id} has no number.");
             });
         return command;
     }

@@ -32,7 +32,7 @@ public sealed class SubscriberShares
 
     /// <summary>
     /// Grants a recipient access to a collection and invites them, or changes their access. The result does not reveal whether the recipient exists.
-    /// <see cref="GiveShare.With"/> is a user name, or an e-mail address that exactly one subscriber has confirmed. A recycled number means its new owner.
+    /// <see cref="GiveShare.With"/> is a user name, or an e-mail address that exactly one subscriber has confirmed. A phone number means its present holder.
     /// </summary>
     /// <returns>
     /// <see langword="null"/> on success; otherwise <see cref="RefusalReason.CollectionMissing"/>, <see cref="RefusalReason.LimitReached"/> or
@@ -42,9 +42,12 @@ public sealed class SubscriberShares
     /// <exception cref="UnknownOutcomeException">Also thrown if the grant was committed but the invitation may not have arrived.</exception>
     public async Task<RefusalReason?> GiveAsync(RequestId requestId, DeviceId device, GiveShare share, CancellationToken cancellationToken = default)
     {
-        share = share with { Recipient = await FindRecipientAsync(share, cancellationToken).ConfigureAwait(false) };
+        var (found, isVacantNumber) = await FindRecipientAsync(share, cancellationToken).ConfigureAwait(false);
+        share = share with { Recipient = found };
         var result = await GrantAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
-        if (result.Offer is not { } offer)
+
+        // The number may be the id of its former holder, for whom the invitation is not meant.
+        if (result.Offer is not { } offer || isVacantNumber)
             return result.Refusal;
 
         // The grant is committed, so its invitation follows even if the credential is revoked now.
@@ -188,18 +191,19 @@ public sealed class SubscriberShares
     /// <summary>Returns the subscriber's own changes in a received share.</summary>
     internal IUndoableHistory HistoryOf(ShareLink link) => new SharedHistory(AtOwner(link), link, _own.Id, _client.ReaderFilter);
 
-    // Returns null if the name itself is the recipient.
-    private async Task<SubscriberId?> FindRecipientAsync(GiveShare share, CancellationToken cancellationToken)
+    // The recipient is null if it is the name itself.
+    private async Task<(SubscriberId? Recipient, bool IsVacantNumber)> FindRecipientAsync(GiveShare share, CancellationToken cancellationToken)
     {
         if (!RecycledNumbers.IsNumber(share.With.Value))
-            return await _client.FindOnlyOwnerAsync(share.With.Value, isOwn: false, cancellationToken).ConfigureAwait(false);
+            return (await _client.FindOnlyOwnerAsync(share.With.Value, isOwn: false, cancellationToken).ConfigureAwait(false), false);
 
         // Changing the access of a former owner who has accepted the share must not pass it on to a stranger.
         var own = await _own.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
         if (Of(own).Grants.Any(grant => grant.With == share.With && grant.Collection == share.Collection && grant.State == ShareState.Accepted))
-            return null;
-        var owner = await _client.FindByNumberAsync(share.With, cancellationToken).ConfigureAwait(false);
-        return owner is not null && owner.Id != share.With ? owner.Id : null;
+            return (null, false);
+        if (await _client.FindByNumberAsync(share.With, cancellationToken).ConfigureAwait(false) is not { } owner)
+            return (null, true);
+        return (owner.Id == share.With ? null : owner.Id, false);
     }
 
     private async Task<ShareResult> GrantAsync(RequestId requestId, DeviceId device, GiveShare share, CancellationToken cancellationToken)

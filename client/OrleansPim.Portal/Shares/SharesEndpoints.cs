@@ -73,7 +73,9 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
     {
         if (ShareRefusals.FindPerson(visit.Field("who")) is not { } person)
             return await RefuseAsync(visit, "who", "shares.wrong.name");
-        if (person == visit.Subscriber.Id
+        var isOwnId = person == visit.Subscriber.Id && !RecycledNumbers.IsNumber(person.Value);
+        var isOwnNumber = person.Value == RecycledNumbers.NumberOf(visit.Info) && !visit.Info.IsRecycled;
+        if (isOwnId || isOwnNumber
             || (visit.Info.SignIn is { IsEmailConfirmed: true } && person.Value.Equals(visit.Info.Profile?.Email, StringComparison.OrdinalIgnoreCase)))
             return await RefuseAsync(visit, "who", "shares.wrong.self");
         var access = AccessOf(visit.Field("access")) ?? ShareAccess.Read;

@@ -57,7 +57,7 @@ public static class AccountOrderKinds
     /// <summary>The plan was changed.</summary>
     public const string Plan = "plan";
 
-    /// <summary>The account's number was given to a new account, or taken back.</summary>
+    /// <summary>The account's number was changed, given to another account, or taken back.</summary>
     public const string Number = "number";
 
     /// <summary>Waiting invitations were discarded.</summary>

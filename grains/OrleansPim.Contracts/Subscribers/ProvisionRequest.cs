@@ -37,4 +37,8 @@ public sealed record ProvisionRequest
     /// <summary>Gets 2 for the second owner of a recycled number, whose id ends in <c>.2</c>, and so on. It is 0 for every other account.</summary>
     [Id(121)]
     public int Generation { get; init; }
+
+    /// <summary>Gets the phone number, which is committed with the subscriber.</summary>
+    [Id(330)]
+    internal SetNumber? Number { get; init; }
 }

@@ -91,6 +91,22 @@ public sealed record SubscriberInfo
     [Id(123)]
     public bool IsRecycled { get; init; }
 
+    /// <summary>Gets the digits of the number that the carrier has set; empty if it has removed it, <see langword="null"/> if it has done neither.</summary>
+    [Id(330)]
+    internal string? Number { get; init; }
+
+    /// <summary>Gets the provider's identity of the number's last holder.</summary>
+    [Id(331)]
+    internal Guid? FormerHolder { get; init; }
+
+    /// <summary>Gets a value indicating whether staff let a former holder of the number link the account.</summary>
+    [Id(332)]
+    internal bool AdmitsFormerHolder { get; init; }
+
+    /// <summary>Gets a value indicating whether only the id is left of the account.</summary>
+    [Id(333)]
+    internal bool IsErased { get; init; }
+
     /// <summary>Gets the number of files in <see cref="CollectionId.ImportLog"/>: 0 if nothing was imported, or all imports were undone.</summary>
     /// <remarks>It is <see langword="null"/> until the upgrade to version 0.6.0 is finalized. Imports then keep no log, and cannot hide photos.</remarks>
     [Id(250)]

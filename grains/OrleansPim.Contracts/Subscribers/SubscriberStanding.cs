@@ -12,6 +12,10 @@ public sealed record SubscriberStanding(
     [Id(3)]
     public bool IsLeaving { get; init; }
 
+    /// <summary>Gets a value indicating whether the account is due to be reduced to its id.</summary>
+    [Id(330)]
+    internal bool AwaitsErasure { get; init; }
+
     /// <summary>Gets the hold for <see cref="HeldReason.TotalLoss"/>, if there is one. It refuses devices although the state can be trusted.</summary>
     [Id(4)]
     public SubscriberHold? TotalLossHold { get; init; }

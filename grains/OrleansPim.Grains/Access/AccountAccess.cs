@@ -175,8 +175,15 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     }
 
     /// <inheritdoc cref="ISubscriberGrain.ConfirmEmailAsync"/>
-    public Task<bool> ConfirmEmailAsync(Caller caller, string secret, DeviceId by, CancellationToken cancellationToken) =>
-        RunAsync(caller, NewRequest(), by, (state, time) => MailedLinks.DecideConfirmation(state, secret, by, time), cancellationToken);
+    public async Task<bool> ConfirmEmailAsync(Caller caller, string secret, DeviceId by, CancellationToken cancellationToken)
+    {
+        // The record comes first (rule N1), but only for the reader of the mail: anybody else could push the address's owner out of it.
+        var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(Caller.Service, ReadConsistency.Linearizable, cancellationToken);
+        var link = MailedLinks.Find(ledger.Committed, secret, subscriber.Settings.Time.GetUtcNow());
+        if (link is { Purpose: (int)LinkPurpose.ConfirmEmail } && StoredProfiles.Of(ledger.Committed).Email is { } address)
+            await new NameRecords(subscriber.Settings).AddAsync(AccountName.OfAddress(address), subscriber.Id, cancellationToken);
+        return await RunAsync(caller, NewRequest(), by, (state, time) => MailedLinks.DecideConfirmation(state, secret, by, time), cancellationToken);
+    }
 
     /// <inheritdoc cref="ISubscriberGrain.DismissWelcomeAsync"/>
     public Task<bool> DismissWelcomeAsync(Caller caller, bool isDismissed, DeviceId by, CancellationToken cancellationToken) =>

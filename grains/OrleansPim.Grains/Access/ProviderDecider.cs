@@ -55,10 +55,10 @@ internal static class ProviderDecider
         if (state.IsDeleted)
             return Refuse(ProviderRefusal.NoAccount).EvenIfDeleted();
 
-        // A token of another issuer links the account again. Only an operator can change the issuer, and subjects of two providers are not comparable.
-        if (link.Issuer == issuer && !link.Subject.IsEmpty && link.Subject != subject)
+        var isLinked = link.Issuer == issuer && link.Subject == subject;
+        if (!isLinked && !MayLink(state, request))
             return Refuse(ProviderRefusal.OtherIdentity);
-        if (PrecedesAccount(request, state) || IsBefore(request.AuthenticatedAt, link.NotBeforeUnixMs))
+        if (PrecedesAccount(request, state) || PrecedesNumber(request, state) || IsBefore(request.AuthenticatedAt, link.NotBeforeUnixMs))
             return Refuse(ProviderRefusal.Outdated);
         if (state.IsSuspended())
             return new Decision<ProviderSignInResult>(null, _ => throw AccountSuspension.Refusal());
@@ -70,6 +70,24 @@ internal static class ProviderDecider
             ? AddApp(state, name.Trim(), derive(FormattableString.Invariant($"{link.Salt.ToBase64()} {link.NotBeforeUnixMs}")), mutations)
             : AddBrowsers(state, unseen, mutations);
         return result.Refusal is not null || mutations.Count == 0 ? Decision<ProviderSignInResult>.Nothing(result) : AccessEntry.Commit(result, mutations);
+    }
+
+    /// <summary>Whether a person, to whom the account is not linked, may link it.</summary>
+    public static bool MayLink(SubscriberState state, ProviderSignIn request)
+    {
+        var link = state.Access().Provider ?? new StoredProviderLink();
+        var subject = ByteString.CopyFrom(request.GetIdentity().ToByteArray());
+        if (link.Subject == subject)
+            return false;
+
+        // Such a subject changes with the number, and all holders of the number have it.
+        if (HasNumberAsSubject(request, state))
+            return true;
+        if (state.Stored.Terms is { AdmitsFormerHolder: false } terms && terms.FormerHolder == subject)
+            return false;
+
+        // A token of another issuer links the account again. Only an operator can change the issuer, and subjects of two providers are not comparable.
+        return link.Subject.IsEmpty || link.Issuer != AccessViews.Digest(request.Issuer);
     }
 
     /// <summary>Refuses the authentications before a revocation, in a copy of the record.</summary>
@@ -128,6 +146,13 @@ internal static class ProviderDecider
         var statesAuthentication = request.AuthenticatedAt > DateTimeOffset.UnixEpoch;
         return IsBefore(statesAuthentication ? request.AuthenticatedAt : request.IssuedAt, state.BornUnixMs);
     }
+
+    // If the subject is the number, only the time of the authentication tells its holders apart.
+    private static bool PrecedesNumber(ProviderSignIn request, SubscriberState state) =>
+        HasNumberAsSubject(request, state) && IsBefore(request.AuthenticatedAt, state.Stored.Terms.NumberSinceUnixMs);
+
+    private static bool HasNumberAsSubject(ProviderSignIn request, SubscriberState state) =>
+        state.Stored.Terms is { Number.Length: > 0 } terms && PhoneNumbers.TryRead(request.Subject) == terms.Number;
 
     // Tokens count whole seconds.
     private static bool IsBefore(DateTimeOffset time, long unixMilliseconds) => time.ToUnixTimeSeconds() < unixMilliseconds / 1000;

@@ -17,6 +17,8 @@ internal sealed class ProviderSignIns(SubscriberLedger subscriber, SubscriberCha
 
         if (!subscriber.Settings.Regions.Allows(Features.ProviderSignIn))
             return new ProviderSignInResult(ProviderRefusal.UpgradePending);
+        if (ProviderDecider.MayLink(ledger.Committed, request))
+            await new NameRecords(subscriber.Settings).AddAsync(AccountName.OfIdentity(request.GetIdentity()), subscriber.Id, cancellationToken);
         if (request.DeviceName is not null)
             return TotalLossHold.IsSet(ledger.Committed) ? throw TotalLossHold.Refusal() : await DecideAsync(request, cancellationToken);
         var result = await DecideAsync(request, cancellationToken);

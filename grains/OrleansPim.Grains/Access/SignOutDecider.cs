@@ -56,14 +56,27 @@ internal static class SignOutDecider
     /// <summary>Unlinks the account from its identity at the provider. A revocation never does, since anyone whose token names it can link it next.</summary>
     public static Decision<int> DecideUnlink(SubscriberState state, RequestId requestId, DateTimeOffset time)
     {
-        if (IsDone(state, requestId) || state.Access().Provider is null)
+        if (IsDone(state, requestId))
             return Decision<int>.Nothing(0);
+        if (state.Access().Provider is null)
+            return AdmitFormerHolder(state);
         return AccessEntry.Commit(0, Revocation.OfIdentity(state, time).SignOutAndClose(ProviderDecider.Unlink));
     }
 
     /// <summary>The listed signed-out devices that have not been reinstated, newest first.</summary>
     public static IReadOnlyList<SignedOutDevice> List(SubscriberState state) =>
         [.. state.Access().SignedOut.Where(one => !state.Devices.ContainsKey(one.Device.Id)).Select(one => Describe(state, one))];
+
+    // An account that was never linked refuses only the number's former holders, one of whom may have come back.
+    private static Decision<int> AdmitFormerHolder(SubscriberState state)
+    {
+        var refusesSomebody = state.Stored.Terms is { AdmitsFormerHolder: false } and ({ Generation: > 1 } or { FormerHolder.IsEmpty: false });
+        if (!refusesSomebody)
+            return Decision<int>.Nothing(0);
+        var record = AccountRecord.Copy(state);
+        record.Terms.AdmitsFormerHolder = true;
+        return Decision<int>.Commit(AccountRecord.ToEntry(record, RequestKind.Access), _ => 0);
+    }
 
     private static SignedOutDevice Describe(SubscriberState state, StoredSignOut former) =>
         new(state.Describe(former.Device), StateViews.ToTime(former.AtUnixMs), new DeviceId(former.By))

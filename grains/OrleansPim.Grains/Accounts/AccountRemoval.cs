@@ -3,7 +3,6 @@ using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Scheduling;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Accounts;
@@ -16,7 +15,7 @@ namespace OrleansPim.Grains.Accounts;
 internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChanges changes, HistoryRestore historyRestore)
 {
     /// <summary>How long a deleted account can be returned. It equals the retention of the complete history.</summary>
-    public static readonly TimeSpan Grace = SubscriberGarbage.DefaultRetention;
+    public static readonly TimeSpan Grace = ErasedAccounts.Grace;
 
     private readonly ProfileChanges _profile = new(subscriber, changes);
     private int _deletions;
@@ -104,7 +103,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(Caller.Service, ReadConsistency.Linearizable, cancellationToken);
         if (ledger.Committed.Stored.Deletion is not { } deletion)
             throw new InvalidException(InvalidReason.NotDeleted, "The account is not deleted.");
-        if (StateViews.ToTime(deletion.AtUnixMs) + Grace <= subscriber.Settings.Time.GetUtcNow())
+        if (deletion.IsErased || StateViews.ToTime(deletion.AtUnixMs) + Grace <= subscriber.Settings.Time.GetUtcNow())
             throw new InvalidException(
                 InvalidReason.HistoryLost, $"The account was deleted more than {Grace.TotalDays:0} days ago, and its data can no longer be restored.");
         using var replay = await subscriber.StartReplayAsync(ledger, isRecipient: false, cancellationToken);

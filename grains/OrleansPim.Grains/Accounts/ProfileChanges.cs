@@ -49,6 +49,7 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
         {
             // A new e-mail address may have invalidated the caller's credential.
             await PublishAsync(Caller.Service, cancellationToken);
+            await RecordAddressAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is ReplicationException or UnavailableException)
         {
@@ -84,6 +85,14 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
         var note = await subscriber.Existence.NoteAsync(
             async () => NoteOf(await ReadAsync(caller, ReadConsistency.Linearizable, cancellationToken)), cancellationToken);
         return StoredProfiles.Read(note).Profile;
+    }
+
+    // A return or an undo can bring back a confirmed address that the account lacked when the records were rebuilt.
+    private async Task RecordAddressAsync(CancellationToken cancellationToken)
+    {
+        var state = await ReadAsync(Caller.Service, ReadConsistency.Bounded, cancellationToken);
+        if (NameRecords.FindAddress(state) is { } address)
+            await new NameRecords(subscriber.Settings).AddAsync(address, subscriber.Id, cancellationToken);
     }
 
     private async Task<SubscriberState> ReadAsync(Caller caller, ReadConsistency consistency, CancellationToken cancellationToken) =>

@@ -89,7 +89,7 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
         return result;
     }
 
-    private Func<SubscriberState, DateTimeOffset, Decision<ProvisionResult>> Decide(ProvisionRequest request) => (state, _) =>
+    private Func<SubscriberState, DateTimeOffset, Decision<ProvisionResult>> Decide(ProvisionRequest request) => (state, time) =>
     {
         var (ids, recovery) = (subscriber.Settings.Ids, subscriber.Settings.Regions.Recovery);
         if (state.IsDeleted || DeviceDecider.IsOvertaken(state, request))
@@ -98,6 +98,6 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
         var decision = request.LinkLifetime is { } lifetime
             ? LinkDecider.Decide(state, request, AccountAccess.NewLink(subscriber, lifetime), ids.NextId(), recovery, isOnHold)
             : DeviceDecider.Decide(state, request, AppPassword.Generate(ids), ids.NextId(), recovery, isOnHold);
-        return state.Sequence == 0 ? TermsDecider.AddTo(decision, request) : decision;
+        return state.Sequence == 0 ? TermsDecider.AddTo(decision, request, time) : decision;
     };
 }

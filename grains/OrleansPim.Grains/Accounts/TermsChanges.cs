@@ -33,13 +33,15 @@ internal sealed class TermsChanges(SubscriberLedger subscriber, SubscriberChange
                 Caller.Service, requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideUnlink(state, requestId, time), cancellationToken);
         }
 
+        if (change is EraseAccount)
+            return await new AccountErasure(subscriber, changes).RunAsync(requestId, cancellationToken);
         if (change is RevertAccess revert)
             return await new AccessReversal(subscriber, changes).RunAsync(revert, cancellationToken);
         var dropped = await changes.RunAsync(
             Caller.Service, requestId, DeviceId.Administration, (state, time) => TermsDecider.Decide(state, requestId, change, time), cancellationToken);
         if (change is ResumeAccount && subscriber.Loader.Current?.Committed is { Scheduling.Jobs.Count: > 0 })
             scheduler.Delivery.Begin();
-        if (change is SuspendAccount or ResumeAccount or PublishStatus)
+        if (change is SuspendAccount or ResumeAccount or PublishStatus or SetNumber)
             await new ProfileChanges(subscriber, changes).FollowStatusAsync(cancellationToken);
         return dropped;
     }

@@ -34,6 +34,8 @@ internal static class TermsDecider
             ResumeAccount { IsByProgram: true } when terms.Suspension is { IsByProgram: false } =>
                 Refuse(InvalidReason.NotAuthorized, "A person has suspended the account, so a program cannot resume it."),
             ResumeAccount resume => Store(state, Resume(terms, resume)).EvenIfDeleted(),
+            SetNumber set => NumberDecider.Decide(state, set, time),
+            ForgetPerson forget => AccountErasure.DecideForgetting(state, forget.Person),
             SetRecycled { IsRecycled: true } when !terms.IsRecycled && !state.IsDeleted =>
                 Refuse(InvalidReason.NotDeleted, "The account is not deleted. Delete it before you recycle its number."),
             SetRecycled set => Store(state, new StoredTerms(terms) { IsRecycled = set.IsRecycled }).EvenIfDeleted(),
@@ -41,14 +43,19 @@ internal static class TermsDecider
         };
     }
 
-    /// <summary>Adds the plan and the generation to the entry that creates a subscriber.</summary>
-    public static Decision<ProvisionResult> AddTo(Decision<ProvisionResult> creation, ProvisionRequest request)
+    /// <summary>Adds the plan, the generation and the number to the entry that creates a subscriber.</summary>
+    public static Decision<ProvisionResult> AddTo(Decision<ProvisionResult> creation, ProvisionRequest request, DateTimeOffset time)
     {
-        if (request is { Plan: null, Generation: 0 } || creation.Content is not { } bytes)
+        if (request is { Plan: null, Generation: 0, Number: null } || creation.Content is not { } bytes)
             return creation;
         var content = EntryContent.Parser.ParseFrom(bytes.Span);
         foreach (var replaced in content.Mutations.Select(mutation => mutation.AccountRecordReplaced).OfType<AccountRecordReplaced>())
+        {
             replaced.Subscriber.Terms = new StoredTerms { Generation = request.Generation }.With(request.Plan ?? AccountPlan.Default);
+            if (request.Number is { } number)
+                NumberDecider.Apply(replaced.Subscriber, number, time);
+        }
+
         return Decision<ProvisionResult>.Commit(content, creation.Answer);
     }
 

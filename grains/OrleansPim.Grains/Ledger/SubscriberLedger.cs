@@ -259,6 +259,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
             return new SubscriberStanding(ledger is not null, ledger?.Committed.Sequence, null)
             {
                 IsLeaving = Returns == 0 && ledger?.Committed is { Stored.Deletion: not null, ItemCount: > 0 },
+                AwaitsErasure = ledger is not null && ErasedAccounts.IsDue(ledger.Committed, Settings.Time.GetUtcNow()),
                 HasExpiredUploads = ledger is not null && UploadTable.HasExpired(ledger.Committed, Settings.Time.GetUtcNow()),
                 TotalLossHold = ledger is null ? null : TotalLossHold.Find(ledger.Committed),
                 ListingPause = ledger is null ? null : ListingPauses.Find(ledger.Committed),

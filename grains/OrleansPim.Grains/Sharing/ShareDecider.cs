@@ -17,7 +17,7 @@ internal static class ShareDecider
         var fault = change switch
         {
             GiveShare { With.Value: "" } or GiveShare { Recipient.Value: "" } => "Specify the subscriber to share the collection with.",
-            GiveShare give when give.With == subscriber || give.Recipient == subscriber => "You cannot share a collection with yourself.",
+            GiveShare give when (give.Recipient ?? give.With) == subscriber => "You cannot share a collection with yourself.",
             GiveShare give when give.Collection is not { IsValid: true, Kind: not CollectionKind.Photos } => "Only calendars and address books can be shared.",
             GiveShare give when !Enum.IsDefined(give.Access) => "This version does not know the access level.",
             AnswerShare { State: not (ShareState.Accepted or ShareState.Declined or ShareState.Left) }

@@ -60,6 +60,7 @@ internal static class EntryTransition
         Mutation.KindOneofCase.PhotoBackupChanged => PhotoBackupState.Apply(state, mutation.PhotoBackupChanged, stamp),
         Mutation.KindOneofCase.NoticesChanged => state with { Notices = NoticeState.Apply(state.Notices, mutation.NoticesChanged, stamp) },
         Mutation.KindOneofCase.PhotoRecordsKept or Mutation.KindOneofCase.NewWindowsKept => state,
+        Mutation.KindOneofCase.AccountErased => SubscriberState.Empty with { Sequence = state.Sequence, Stored = state.Stored },
         _ => throw new CorruptReplicasException($"Entry {stamp.Sequence} contains a mutation that this version does not support.") { IsTooNew = true },
     };
 

@@ -118,6 +118,10 @@ internal static class StateReads
         Plan = state.FindPlan(),
         Generation = state.Stored.Terms?.Generation ?? 0,
         IsRecycled = state.Stored.Terms is { IsRecycled: true },
+        Number = state.Stored.Terms is { HasNumber: true } terms ? terms.Number : null,
+        FormerHolder = state.Stored.Terms is { FormerHolder.Length: 16 } former ? new Guid(former.FormerHolder.Span) : null,
+        AdmitsFormerHolder = state.Stored.Terms is { AdmitsFormerHolder: true },
+        IsErased = state.Stored.Deletion is { IsErased: true },
     };
 
     /// <summary>All collections but the import log, in the order of kind and name.</summary>

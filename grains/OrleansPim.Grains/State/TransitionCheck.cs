@@ -15,6 +15,8 @@ internal static class TransitionCheck
         var expected = new Dictionary<(CollectionId Collection, string Name), ItemTag?>();
         foreach (var mutation in mutations)
         {
+            if (mutation.AccountErased is not null)
+                return before.IsDeleted && after.IsDeleted && Count(before) == 0 ? null : "erases an account that is in use";
             if (mutation is { CollectionCreated: not null } or { CollectionDeleted: not null } or { CollectionTransferred: not null })
                 return FindCollectionFault(before, mutations, after);
             if (mutation.ItemPut is { } put)

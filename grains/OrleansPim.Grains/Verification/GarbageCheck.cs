@@ -59,6 +59,15 @@ internal sealed class GarbageCheck(LedgerSettings settings, TimeSpan? retention 
         return isDeleted || head.Sequence != seen ? isDeleted : throw Fail(blobs, "would have deleted an account that is in use");
     }
 
+    /// <summary>Whether an account's deletion is older than the window by this process's clock too, before its grain reduces it to the id.</summary>
+    public async Task<bool> ConfirmErasureAsync(LedgerId id, CancellationToken cancellationToken)
+    {
+        if (await settings.ReadHeadAsync(id, cancellationToken) is not { } head)
+            return false;
+        var state = await LoadAsync(settings.NewBlobs(id), head, head.Sequence, cancellationToken);
+        return state.Stored.Deletion?.AtUnixMs < WindowStart.ToUnixTimeMilliseconds();
+    }
+
     /// <summary>Checks a truncation that the collector chose: it must keep the data, and have one of the three reasons for a truncation.</summary>
     /// <inheritdoc cref="RequireSameDataAsync"/>
     public async Task RequireDueAsync(LedgerBlobs blobs, LedgerHead head, LedgerHead next, CancellationToken cancellationToken)

@@ -131,7 +131,8 @@ internal sealed class GarbageSchedule(LedgerSettings settings)
         if (state.Stored.Deletion is not { } deletion)
             return false;
         var deleted = StateViews.ToTime(deletion.AtUnixMs);
-        return state.ItemCount > 0 || deleted - now > SubscriberGarbage.ClockTolerance
+        var awaitsErasure = ErasedAccounts.IsDue(state, now) && settings.Regions.Allows(Features.ErasedAccounts);
+        return awaitsErasure || state.ItemCount > 0 || deleted - now > SubscriberGarbage.ClockTolerance
             || (now - deleted > retention && (head.Beginning?.Sequence != head.Sequence || since - deleted <= retention + ErasureTime));
     }
 

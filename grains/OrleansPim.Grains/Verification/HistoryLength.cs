@@ -69,6 +69,9 @@ internal sealed class HistoryLength(long limit)
     /// <summary>Whether the account is to be erased permanently, with all its history.</summary>
     public bool IsGone { get; private set; }
 
+    /// <summary>Whether the account's state is reduced to its id.</summary>
+    public bool IsErased { get; private set; }
+
     /// <summary>Computes the results after the last entry.</summary>
     /// <param name="state">The state after the last one.</param>
     /// <param name="arePhotosNearLimit">See <see cref="RetainedPhotos.IsNearLimit"/>.</param>
@@ -77,6 +80,7 @@ internal sealed class HistoryLength(long limit)
         Complete(state);
         DeletedAt = state.Stored.Deletion is { } stored ? StateViews.ToTime(stored.AtUnixMs) : null;
         UploadExpiry = state.UploadSummary is { } uploads ? StateViews.ToTime(uploads.FirstExpiryUnixMs) : null;
+        IsErased = state.Stored.Deletion is { IsErased: true };
         IsLeaving = state is { Stored.Deletion: not null, ItemCount: > 0 };
         IsNearLimit = arePhotosNearLimit || Bytes + BytesOf(state) - limit > limit - (limit / GarbageSchedule.MarginsPerLimit);
         if (LostHistory.IsErasable(state, GoneBefore))

@@ -29,7 +29,7 @@ namespace OrleansPim.Grains.Verification;
 internal sealed class SubscriberGarbage(LedgerSettings settings)
 {
     /// <summary>The default length of the retention window.</summary>
-    public static readonly TimeSpan DefaultRetention = TimeSpan.FromDays(30);
+    public static readonly TimeSpan DefaultRetention = ErasedAccounts.Grace;
 
     /// <summary>The default time between condemning and deleting a blob. It exceeds the usual time from an upload to its entry.</summary>
     public static readonly TimeSpan DefaultGrace = TimeSpan.FromMinutes(10);
@@ -167,6 +167,20 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         }
     }
 
+    /// <inheritdoc cref="GarbageCheck.ConfirmErasureAsync"/>
+    /// <exception cref="PimException">The ledger cannot be read.</exception>
+    public async Task<bool> ConfirmErasureAsync(SubscriberId id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return settings.Regions.Allows(Features.ErasedAccounts) && await NewCheck().ConfirmErasureAsync(new LedgerId(id.Value), cancellationToken);
+        }
+        catch (ReplicationException exception)
+        {
+            throw ReplicationErrors.ToPim(exception);
+        }
+    }
+
     /// <summary>Lists the regions and reads the whole history, to find out what a collection would have to do. Changes nothing.</summary>
     /// <exception cref="PimException">The subscriber does not exist, or the history cannot be read to its end.</exception>
     /// <exception cref="ReplicationException">No quorum can be listed.</exception>
@@ -174,8 +188,9 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     {
         var history = NewHistory(check: null);
         var hasWork = await HasWorkAsync(id, seen: 0, history, check: null, cancellationToken);
+        var awaitsErasure = history is { IsGone: true, IsErased: false } && settings.Regions.Allows(Features.ErasedAccounts);
         var finding = history is { NeedsTruncation: true } or { IsLeaving: true } || IsInFuture(history?.DeletedAt) || (hasWork && history is { IsGone: true })
-            || history?.UploadExpiry <= settings.Time.GetUtcNow()
+            || awaitsErasure || history?.UploadExpiry <= settings.Time.GetUtcNow()
             ? GarbageFinding.Everything
             : new GarbageFinding(hasWork ? GarbageWork.Collect : GarbageWork.None, IsExamined: true, history is { IsNearLimit: true });
         return finding with { DeletedAt = history?.DeletedAt };

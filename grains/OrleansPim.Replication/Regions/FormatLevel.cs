@@ -106,4 +106,10 @@ internal static class Features
 
     /// <summary>A restore that leads to over 16,000 collections. It could not open the ledger.</summary>
     public const FormatLevel ManyCollections = FormatLevel.Version7;
+
+    /// <summary>Numbers that differ from the id, and lookups that rely on name records. It would ignore the numbers, and write no records.</summary>
+    public const FormatLevel NameRecords = FormatLevel.Version7;
+
+    /// <summary>The entry that reduces an account to its id. It cannot read the mutation.</summary>
+    public const FormatLevel ErasedAccounts = FormatLevel.Version7;
 }

@@ -17,12 +17,18 @@ internal static class BlobCatalog
     /// <summary>The prefix of the registers in which the silos share the rebuild of each region.</summary>
     public const string RebuildPrefix = "rebuilds/";
 
+    /// <summary>The prefix of the registers by which numbers and other names point to ledgers.</summary>
+    public const string NamePrefix = "names/";
+
     /// <summary>The longest part of a name that an application chooses, in characters.</summary>
     private const int MaximumPartLength = 120;
 
     /// <summary>The prefixes of registers that belong to no ledger, each with the maximum number of name parts after it.</summary>
     private static readonly (string Prefix, int Parts)[] Documents =
-        [("states/", 4), ("moves/", 2), ("membership/", 1), ("heartbeats/", 2), ("reminders/", 2), ("trust/", 3), ("restore/", 1), (RebuildPrefix, 1)];
+    [
+        ("states/", 4), ("moves/", 2), ("membership/", 1), ("heartbeats/", 2), ("reminders/", 2), ("trust/", 3), ("restore/", 1), (RebuildPrefix, 1),
+        (NamePrefix, 2),
+    ];
 
     private static readonly SearchValues<char> PartCharacters =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.@+=~");

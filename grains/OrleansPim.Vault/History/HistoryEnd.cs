@@ -63,7 +63,7 @@ internal abstract class HistoryEnd(LedgerId subscriber)
                 EndedKeys = piece.Key is { } ended && !EndedKeys.Contains(ended) ? [.. EndedKeys, ended] : EndedKeys;
                 return PieceEffect.Ended;
 
-            // A full restore leaves out an ended account. If the id is then used again, its new ledger begins with sequence 1, below the tip.
+            // A full restore by 0.6.0 leaves out an ended account. If the id is then used again, its new ledger begins with sequence 1, below the tip.
             case { Kind: PieceKind.State, LastHash: not null } when IsEnded || piece.Last > Tip.Sequence:
                 MoveTo(end, piece.DeletedAt);
                 return PieceEffect.Appended;

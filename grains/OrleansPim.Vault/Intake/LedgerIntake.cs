@@ -46,6 +46,10 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         if (await register.ReadAsync(cancellationToken) is not { } value)
             return known.Tip.Sequence == 0 || settings.Regions.Restore is { Cause: RecoveryCause.Restored } or { Outlook: null };
         var head = LedgerHead.Read(known.Subscriber, value.Payload);
+
+        // The end stands for an erased account, whose ledger has nothing but the id.
+        if (known.IsEnded && StateSummary.Read(head) is { Stored.Deletion.IsErased: true })
+            return true;
         var isContinued = await AgreesWithFarthestAsync(head, cancellationToken)
             && ((head.Chain == known.Tip && !await IsMissedAsync(head, cancellationToken))
                 || ((known.IsEnded || head.Sequence > known.Tip.Sequence) && await TryContinueAsync(head, cancellationToken)));

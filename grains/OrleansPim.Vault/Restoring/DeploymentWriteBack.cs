@@ -16,7 +16,7 @@ namespace OrleansPim.Vault.Restoring;
 /// <para>1. It is restored from its base and the later entries.</para>
 /// <para>2. It has no usable base, and is restored by replaying its history. Any gap is reported.</para>
 /// <para>3. It has a key that has not ended, but no data: it is reported as missing all data.</para>
-/// <para>4. It has neither data nor such a key, because the account was deleted: nothing is restored.</para>
+/// <para>4. It has neither data nor such a key, because the account was erased: only its id is restored.</para>
 /// <para>5. Its ledger in the new regions is damaged: it is reported, and stays on hold.</para>
 /// <para>The later passes run <see cref="SubscriberRepair"/> for every subscriber of the regions, whether or not the vault knows it.</para>
 /// <para>They leave a subscriber for whom the regions fail pending, and continue. Any other failure fails the range, which must then be run again.</para>
@@ -171,7 +171,11 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
         foreach (var forks in await _leftOut.FindForksAsync(history, cancellationToken))
             ReportMissingData($"{history.Subscriber.Value} is missing {forks}.");
         var hasKey = vault.Keys.IdsOf(backup.Subscriber.Value).Except(history.EndedKeys, StringComparer.Ordinal).Any();
-        return hasKey ? ReportAbsent(backup.Subscriber.Value, history.IsEnded) : default(Outcome);
+        if (hasKey)
+            return ReportAbsent(backup.Subscriber.Value, history.IsEnded);
+        if (history.IsEnded)
+            await _current.ReserveAsync(history, cancellationToken);
+        return default(Outcome);
     }
 
     // The later passes. Only the one that includes the past reports, because it examines everything again.

@@ -31,6 +31,8 @@ internal sealed class SubscriberCatchUp(LedgerSettings settings, PackReader pack
     public async Task<CatchUpResult> RunAsync(VaultHistory history, CancellationToken cancellationToken)
     {
         var head = await settings.ReadHeadAsync(history.Subscriber, cancellationToken);
+        if (history is { HasData: false, IsEnded: true } && head is null)
+            await ReserveAsync(history, cancellationToken);
         if (!history.HasData)
             return new CatchUpResult(IsErased(history, head) ? CatchUpEffect.Erased : CatchUpEffect.None);
         var relation = new HistoryRelation(settings, packs, history);
@@ -57,6 +59,15 @@ internal sealed class SubscriberCatchUp(LedgerSettings settings, PackReader pack
 
     private static bool IsErased(VaultHistory history, LedgerHead? head) =>
         history.IsEnded && head?.Sequence < history.Tip.Sequence && StateSummary.Read(head) is not { IsDeleted: true };
+
+    // An existence record reserves the id by itself, and may belong to a lost account that an older version created again.
+    private async Task ReserveAsync(VaultHistory history, CancellationToken cancellationToken)
+    {
+        if (await new LedgerExistence(settings, history.Subscriber).ReadAsync(cancellationToken) != ExistenceStage.None)
+            return;
+        var attempt = new RestoreAttempt(settings.Ids.NextId(), settings.Time.GetUtcNow());
+        await new SubscriberWriteBack(settings, packs, attempt).ReserveAsync(history, cancellationToken);
+    }
 
     private async Task<CatchUpResult> ContinueAsync(VaultHistory history, HistoryRelation relation, CancellationToken cancellationToken)
     {

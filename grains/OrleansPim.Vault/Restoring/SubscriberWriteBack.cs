@@ -7,6 +7,7 @@ using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Vault.Bases;
 using OrleansPim.Vault.History;
@@ -87,6 +88,26 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
 
         await CommitAsync(history, replay.State, Summarize(head, replay.State.Apply(epoch)), Idle(blobs), cancellationToken);
         return true;
+    }
+
+    /// <summary>Writes the ledger of an account that the vault has ended. It has only the id, which is thus never used again.</summary>
+    /// <exception cref="ReplicationException">No quorum stored it.</exception>
+    public async Task ReserveAsync(VaultHistory history, CancellationToken cancellationToken)
+    {
+        var id = history.Subscriber;
+
+        // The vault forgets the time of a deletion with its packs.
+        var deletedAt = history.DeletedAt ?? attempt.StartedAt - (2 * ErasedAccounts.Grace);
+        var record = ErasedAccounts.RecordOf(SubscriberId.Parse(id.Value), attempt.IdFor("erased", id), deletedAt);
+        if (attempt.FindMark?.Invoke(id) is { } mark && mark.Epoch != attempt.IdFor("erased", id))
+            record.FormerLives.Add(new StoredFormerLife { Epoch = FormerEpochs.ToBytes(mark.Epoch) });
+        RecoveryRelease.Record(record, FindReleasingRecovery());
+        var content = Google.Protobuf.MessageExtensions.ToByteArray(AccountRecord.ToEntry(record));
+        var draft = new EntryDraft(attempt.StartedAt, DeviceId.Administration.Value, attempt.IdFor("entry", id), content);
+        var entry = Entry.Create(draft, 1, Entry.Origin(id), settings.WriterRelease);
+        var state = SubscriberState.Empty.Apply(entry);
+        var head = Summarize(LedgerHead.Empty(id).With([entry], settings.WriterRelease), state);
+        await CommitAsync(history, state, head, Task.CompletedTask, cancellationToken);
     }
 
     /// <summary>Writes the blobs of a history, and returns its head for a recovery, which commits it and leaves the subscriber on hold.</summary>
@@ -209,11 +230,17 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
         var recoveries = settings.Regions.Recoveries;
         var isDisplaced = recoveries.Displaced?.Id == attempt.Id;
         var epoch = attempt.IdFor(isDisplaced ? $"epoch/{recoveries.Latest!.Id:N}" : "epoch", id);
-        var released = recoveries.Restore is { } restore && restore.Id == attempt.Id ? restore : recoveries.Holding;
+        var released = FindReleasingRecovery();
         var decision = LossDecider.Decide(
             state, state.Sequence, witnessed: null, epoch, liftsHold ? released : null, attempt.StartedAt, paused, common, replay.LastCommonTime);
         var draft = new EntryDraft(attempt.StartedAt, DeviceId.Administration.Value, attempt.IdFor("entry", id), decision.Content!.Value);
         return Entry.Create(draft, after.Sequence + 1, after.Hash, settings.WriterRelease);
+    }
+
+    private ClusterRecovery? FindReleasingRecovery()
+    {
+        var recoveries = settings.Regions.Recoveries;
+        return recoveries.Restore is { } restore && restore.Id == attempt.Id ? restore : recoveries.Holding;
     }
 
     private bool IsBehindMark(LedgerId id, SubscriberState state) => attempt.FindMark?.Invoke(id) is { } mark

@@ -11,6 +11,7 @@ using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers;
+using OrleansPim.Silo.Subscribers.Accounts;
 
 namespace OrleansPim.Silo.AdminApi;
 
@@ -41,7 +42,8 @@ internal static class NewSubscribersEndpoint
         });
 
     private static Task<IResult> AddAsync(
-        string list, NewSubscribers part, SubscriberRound round, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+        string list, NewSubscribers part, SubscriberRound round, PimClient client, AccountNumbers numbers, AdminRequest admin,
+        CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind($"add the subscribers of the list {list}", AuditRule.LogHourly), async () =>
         {
             Check(list, part);
@@ -50,7 +52,7 @@ internal static class NewSubscribersEndpoint
             return TypedResults.Ok(await round.AskAsync(
                 [.. part.Subscribers.Select(one => one.Id)],
                 Pace,
-                (id, stop) => AddOneAsync(client, id, NewRequest(part, id, device, profiles[id]), stop),
+                (id, stop) => AddOneAsync(client, numbers, id, NewRequest(part, id, device, profiles[id]), stop),
                 static (id, failure) => new SubscriberOutcome<FirstSecret>(id, Report: null, failure),
                 cancellationToken));
         });
@@ -85,9 +87,11 @@ internal static class NewSubscribersEndpoint
         IsNew = part.AreNew,
     };
 
-    private static async Task<SubscriberOutcome<FirstSecret>> AddOneAsync(PimClient client, string id, ProvisionRequest request, CancellationToken cancellationToken)
+    private static async Task<SubscriberOutcome<FirstSecret>> AddOneAsync(
+        PimClient client, AccountNumbers numbers, string id, ProvisionRequest request, CancellationToken cancellationToken)
     {
         var subscriber = client.Operator.Subscriber(SubscriberId.Parse(id));
+        await numbers.RequireFreeNameAsync(subscriber.Id, cancellationToken);
         var result = await subscriber.ProvisionAsync(request, cancellationToken);
         if (!result.Created)
             return new SubscriberOutcome<FirstSecret>(id, Report: null, Failure: null);

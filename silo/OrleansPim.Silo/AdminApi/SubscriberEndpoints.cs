@@ -12,6 +12,7 @@ using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers;
+using OrleansPim.Silo.Subscribers.Accounts;
 
 namespace OrleansPim.Silo.AdminApi;
 
@@ -47,10 +48,11 @@ internal static class SubscriberEndpoints
     }
 
     private static Task<IResult> AddAsync(
-        string id, string? device, bool? isNew, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+        string id, string? device, bool? isNew, PimClient client, AccountNumbers numbers, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind("add the subscriber"), [id], async () =>
         {
             var subscriber = SubscriberId.Parse(id);
+            await numbers.RequireFreeNameAsync(subscriber, cancellationToken);
             var request = new ProvisionRequest { RequestId = new RequestIdSource().Next(), Device = Device(device ?? DefaultDevice), IsNew = isNew is true };
             var result = await client.Operator.Subscriber(subscriber).ProvisionAsync(request, cancellationToken);
             return result is { Created: true, Credential: { } credential }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Client;
 using OrleansPim.Gateway;
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Ledger;
@@ -11,6 +12,7 @@ using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Subscribers.Accounts;
 using OrleansPim.Silo.Subscribers.Garbage;
+using OrleansPim.Silo.Subscribers.Names;
 using OrleansPim.Silo.Subscribers.Search;
 
 namespace OrleansPim.Silo.Subscribers;
@@ -30,13 +32,17 @@ internal static class SubscriberServiceCollectionExtensions
         services.AddSingleton<RecoveryRound>();
         services.AddSingleton<MissingDataRound>();
         if (role != NodeRole.Vault)
+        {
             services.AddPeriodicJob<AccountControl>().AddSingleton<AccountNumbers>().AddSingleton<SuspensionList>().AddSingleton<ActionUndo>();
+            services.AddSingleton(node => new NumberAssignment(node.GetRequiredService<PimClient>(), new NameRecords(NewSettings(node))));
+        }
 
         // A gateway holds no ledgers.
         if (!role.HoldsLedgers())
             return;
         services.AddSingleton(node => new SubscriberVerification(node.GetRequiredService<LedgerSettings>()));
         services.AddSingleton<EmailDirectory>();
+        services.AddSingleton<NameDirectory>().AddSingleton<NameRebuild>();
         services.AddSingleton<WriterPauses>();
         services.AddSingleton(node => new SubscriberGarbage(
             node.GetRequiredService<LedgerSettings>() with { PauseWriterAsync = node.GetRequiredService<WriterPauses>().RequestAsync })
@@ -63,14 +69,14 @@ internal static class SubscriberServiceCollectionExtensions
         if (role != NodeRole.Vault)
         {
             shared.Share<PimClient>().Share<IGrainFactory>().Share<SubscriberListing>().Share<SubscriberSearch>().Share<ImpactSurvey>();
-            shared.Share<AccountControl>().Share<AccountNumbers>().Share<SuspensionList>().Share<ActionUndo>();
+            shared.Share<AccountControl>().Share<AccountNumbers>().Share<SuspensionList>().Share<ActionUndo>().Share<NumberAssignment>();
         }
 
         if (role.HoldsLedgers())
             shared.Share<RecoveryRound>().Share<SubscriberVerification>().Share<SubscriberGarbage>().Share<GarbageSweep>().Share<MissingDataRound>();
     }
 
-    // ProfileSource gets its own LedgerSettings, because a gateway registers none. It writes no entries, so WriterRelease is empty.
+    // These services get their own LedgerSettings, because a gateway registers none. They write no entries, so WriterRelease is empty.
     private static LedgerSettings NewSettings(IServiceProvider node)
     {
         var register = new RegisterOptions();

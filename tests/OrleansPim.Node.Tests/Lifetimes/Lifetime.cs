@@ -104,7 +104,8 @@ internal sealed class Lifetime : IAsyncDisposable
     private async Task TakeAsync(Step step)
     {
         Service.Clock.Skip(StepLength / 2);
-        Moments.Add(new Moment(Now, Survivors.Losses, Facts.ToDictionary(fact => fact, fact => (fact.Floor, fact.Count))));
+        if (!StepKinds.Find(step.Verb).IsInserted)
+            Moments.Add(new Moment(Now, Survivors.Losses, Facts.ToDictionary(fact => fact, fact => (fact.Floor, fact.Count))));
         Service.Clock.Skip(StepLength / 2);
         Log($"> {step} ({Now:u})");
         await StepKinds.Find(step.Verb).RunAsync(this, step);

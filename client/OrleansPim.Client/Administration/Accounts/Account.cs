@@ -2,7 +2,7 @@ namespace OrleansPim.Client.Administration;
 
 /// <summary>An account as the carrier API shows it: status, plan and storage use, without any content.</summary>
 /// <param name="Id">The permanent id, which is also the user name.</param>
-/// <param name="Number">The id of the first owner of the account's number. It differs from the id only for a later owner.</param>
+/// <param name="Number">The digits of the phone number. Without one it is the id, or empty if the id is a number that the account has given up.</param>
 /// <param name="Status">The status.</param>
 /// <param name="CreatedAt">When the account was provisioned.</param>
 /// <param name="Plan">The plan.</param>

@@ -45,6 +45,13 @@ public sealed class CarrierClient
     /// <summary>Reinstates a deleted account, with its data and device passwords.</summary>
     public Task<Account> ReturnAsync(string id, CancellationToken cancellationToken) => SendAsync(HttpMethod.Post, id, "/return", cancellationToken);
 
+    /// <summary>Changes an account's phone number. One that an account in use has gives <see cref="AdministrationError.Refused"/>.</summary>
+    public Task<Account> SetNumberAsync(string id, string number, CancellationToken cancellationToken) =>
+        _calls.SendAsync<Account>(HttpMethod.Put, $"{PathOf(id)}/number", new NumberRequest(number), cancellationToken);
+
+    /// <summary>Takes the phone number from an account, so that another one can get it.</summary>
+    public Task<Account> RemoveNumberAsync(string id, CancellationToken cancellationToken) => SendAsync(HttpMethod.Delete, id, "/number", cancellationToken);
+
     /// <summary>Gives the number of a deleted account to a new account, which gets an id of its own.</summary>
     public Task<ProvisionedAccount> RecycleAsync(string id, NewAccount successor, CancellationToken cancellationToken) =>
         _calls.SendAsync<ProvisionedAccount>(HttpMethod.Put, $"{PathOf(id)}/successor", successor, cancellationToken);

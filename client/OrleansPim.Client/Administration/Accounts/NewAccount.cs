@@ -3,6 +3,9 @@ namespace OrleansPim.Client.Administration;
 /// <summary>The values with which an account is created.</summary>
 public sealed record NewAccount
 {
+    /// <summary>Gets the phone number, or <see langword="null"/> if the account has none or its id is the number.</summary>
+    public string? Number { get; init; }
+
     /// <summary>Gets the profile.</summary>
     public SubscriberProfile? Profile { get; init; }
 

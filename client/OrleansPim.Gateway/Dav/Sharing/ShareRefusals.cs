@@ -5,9 +5,13 @@ namespace OrleansPim.Gateway.Dav.Sharing;
 /// <summary>Validates the recipient's name, and translates a refused share into an HTTP error.</summary>
 internal static class ShareRefusals
 {
-    /// <summary>Parses a typed user name, ignoring case and surrounding white space.</summary>
+    /// <summary>Parses a typed user name or phone number, ignoring case, surrounding white space and the number's formatting.</summary>
     /// <returns><see langword="null"/> if it is not a valid user name.</returns>
-    public static SubscriberId? FindPerson(string? typed) => SubscriberId.TryParse(typed?.Trim().ToLowerInvariant(), out var person) ? person : null;
+    public static SubscriberId? FindPerson(string? typed)
+    {
+        var name = PhoneNumbers.ToName(typed?.Trim().ToLowerInvariant() ?? string.Empty);
+        return SubscriberId.TryParse(name, out var person) ? person : null;
+    }
 
     /// <exception cref="HttpRefusal">The text is not a valid user name.</exception>
     public static SubscriberId ReadPerson(string? typed) =>

@@ -63,6 +63,7 @@ internal sealed partial class SubscriberProvider(
         var account = owner is null
             ? await client.FindByNumberAsync(id, http.RequestAborted)
             : await client.Operator.Subscriber(id).GetInfoAsync(ReadConsistency.Bounded, http.RequestAborted);
+        account ??= await FindLinkedAccountAsync(request, http.RequestAborted);
         var result = account is null ? new ProviderSignInResult(ProviderRefusal.NoAccount) : await SignInAsync(account, name, request, http.RequestAborted);
         if (result.Refusal is { } refusal)
             ReportRefusal(refusal.ToString());
@@ -83,6 +84,24 @@ internal sealed partial class SubscriberProvider(
     {
         if (_logged.TryTake(LogLevel.Warning, LogsPerWindow))
             LogUnavailable(logger, failure.Message);
+    }
+
+    // The provider may learn of a new number before the carrier's program, or after it. A subject that is a number or an address passes to other people.
+    private async Task<SubscriberInfo?> FindLinkedAccountAsync(ProviderSignIn request, CancellationToken cancellationToken)
+    {
+        if (PhoneNumbers.TryRead(request.Subject) is not null || ConfirmedAddresses.IsAddress(request.Subject))
+            return null;
+        var identity = request.GetIdentity();
+        var record = await client.FindNameAsync(AccountName.OfIdentity(identity), cancellationToken);
+        var linked = new List<SubscriberInfo>();
+        foreach (var candidate in record is { IsComplete: true } ? record.Accounts : [])
+        {
+            var account = await client.Operator.FindAsync(candidate, ReadConsistency.Linearizable, cancellationToken);
+            if (account is { DeletedAt: null } && account.SignIn?.ProviderIdentity == identity)
+                linked.Add(account);
+        }
+
+        return linked is [var only] ? only : null;
     }
 
     private async Task<ProviderSignInResult> SignInAsync(SubscriberInfo account, string name, ProviderSignIn request, CancellationToken cancellationToken)

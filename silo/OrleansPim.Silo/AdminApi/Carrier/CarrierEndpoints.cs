@@ -25,7 +25,7 @@ internal static class CarrierEndpoints
     public static async Task<IResult> GetAsync([AsParameters] AccountCall call) => Answer(await call.ReadAsync());
 
     public static async Task<IResult> GetByNumberAsync(string number, PimClient client, AccountControl control, CancellationToken stop) =>
-        await client.FindByNumberAsync(SubscriberId.Parse(number), stop) is { } owner
+        await client.FindByNumberAsync(SubscriberId.Parse(PhoneNumbers.ToName(number)), stop) is { } owner
             ? Answer(await control.ReadAsync(owner.Id, stop))
             : TypedResults.Problem($"No account has the number {number}.", statusCode: StatusCodes.Status404NotFound);
 
@@ -34,13 +34,16 @@ internal static class CarrierEndpoints
             ? TypedResults.Ok(new ProgramShare(program.Share, await limit.CountAsync(program, time.GetUtcNow(), stop) ?? 0))
             : TypedResults.Problem("Only a program has a share. See: pim operator list", statusCode: StatusCodes.Status404NotFound);
 
-    public static async Task<IResult> ProvisionAsync([AsParameters] AccountCall call, AccountNumbers numbers)
+    public static async Task<IResult> ProvisionAsync([AsParameters] AccountCall call, AccountNumbers numbers, PimClient client)
     {
         var (id, account) = (call.Subscriber, await StrictRequest.ReadAsync<NewAccount>(call.Http));
         AccountNumbers.Check(account);
         call.Control.RequireUpgrade();
         await numbers.CheckIdAsync(id, call.Stop);
-        return await call.Admin.RunAsync(Provision, async () =>
+        await numbers.RequireFreeNameAsync(id, call.Stop);
+        return account.Number is { } number ? await CarrierNumberEndpoints.ProvisionAsync(call, number, numbers, client, CreateAsync) : await CreateAsync();
+
+        Task<IResult> CreateAsync() => call.Admin.RunAsync(Provision, async () =>
         {
             var result = await numbers.ProvisionAsync(id, account, generation: 0, call.Stop);
             return result.Account.DeletedAt is null ? Answer(result) : Refuse(
@@ -128,7 +131,12 @@ internal static class CarrierEndpoints
     {
         var successor = await StrictRequest.ReadAsync<NewAccount>(call.Http);
         AccountNumbers.Check(successor);
+        if (successor.Number is not null)
+            throw new InvalidException(InvalidReason.Argument, "A successor gets the number of the former account, so its body has no number.");
         var former = await call.ReadToChangeAsync();
+        var number = RecycledNumbers.NumberOf(former);
+        if (former.Number is not null && !RecycledNumbers.IsNumber(number))
+            return Refuse("noNumber", $"The account {former.Id} has no number. Provision an account with the field number instead.");
         if (former is { DeletedAt: null, IsRecycled: false })
             return Refuse("notDeleted", $"The account {former.Id} is not deleted. Delete it before you recycle its number.");
         if (former.IsRecycled && await numbers.FindOwnerAsync(former, call.Stop) is { } owner)
@@ -153,11 +161,11 @@ internal static class CarrierEndpoints
             RunAsync(call, NumberAction("give the number back to the account"), former, () => numbers.ReclaimAsync(former, call.Stop));
     }
 
-    private static ActionKind NumberAction(string text) =>
+    public static ActionKind NumberAction(string text) =>
         new(text, AuditRule.LogAndNotify, ApprovalRule.OverLimitUnlessOwner) { Category = AccountOrderKinds.Number };
 
     public static Task<IResult> RunAsync(AccountCall call, ActionKind kind, SubscriberInfo before, Func<Task> work) =>
-        call.Admin.RunAsync(kind with { Before = AccountSnapshot.Of(before) }, [call.Id], async () =>
+        call.Admin.RunAsync(kind with { Before = kind.Before ?? AccountSnapshot.Of(before) }, [call.Id], async () =>
         {
             await work();
             return Answer(await call.ReadAsync());
@@ -172,13 +180,13 @@ internal static class CarrierEndpoints
     }
 
     private static Account ToAccount(SubscriberInfo info) => new(
-        info.Id.Value, RecycledNumbers.NumberOf(info).Value, info.Status, info.CreatedAt, info.Plan ?? AccountPlan.Default, info.Bytes, info.Suspension,
+        info.Id.Value, RecycledNumbers.NumberOf(info), info.Status, info.CreatedAt, info.Plan ?? AccountPlan.Default, info.Bytes, info.Suspension,
         info.DeletedAt is { } at ? new AccountDeletion(at, at + AccountRemoval.Grace) : null, info.IsRecycled, info.AwaitsData);
 
     public static IResult? RefuseDeleted(SubscriberInfo account) => account.DeletedAt is null ? null : Refuse(
         "deleted", $"The account {account.Id} is deleted.{(account.IsRecycled ? " Its number has a new owner with another id: see /admin/v1/numbers." : "")}");
 
-    private static IResult Refuse(string reason, string detail, int status = StatusCodes.Status412PreconditionFailed) =>
+    public static IResult Refuse(string reason, string detail, int status = StatusCodes.Status412PreconditionFailed) =>
         Results.Problem(detail, statusCode: status, extensions: new Dictionary<string, object?> { [AdminActions.ReasonMember] = reason });
 }
 

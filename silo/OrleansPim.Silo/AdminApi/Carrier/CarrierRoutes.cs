@@ -17,6 +17,7 @@ internal static class CarrierRoutes
         var api = routes.MapGroup(Root).WithTags("accounts").AddEndpointFilter(new StrictRequest());
         MapReads(api);
         MapAccess(api);
+        MapNumber(api);
         routes.MapGet($"{Root}/accounts", CarrierAccessEndpoints.ListAsync).WithTags("accounts").AddEndpointFilter(new StrictRequest("after", "limit"))
             .Reads<SubscriberList>("listAccounts").WithSummary("Returns a page of the ids of all accounts, also of deleted ones, in order.");
         api.MapPut("/accounts/{id}", CarrierEndpoints.ProvisionAsync).Acts<ProvisionedAccount>("provisionAccount")
@@ -39,6 +40,15 @@ internal static class CarrierRoutes
             .Accepts<NewAccount>(Json).Produces<ProvisionedAccount>(StatusCodes.Status201Created);
         api.MapDelete("/accounts/{id}/successor", CarrierEndpoints.ReclaimAsync).Acts<Account>("reclaimNumber")
             .WithSummary("Gives a recycled number back to this account. The account of the later owner must be deleted.");
+    }
+
+    private static void MapNumber(RouteGroupBuilder api)
+    {
+        api.MapPut("/accounts/{id}/number", CarrierNumberEndpoints.SetAsync).Acts<Account>("setNumber").Accepts<NumberRequest>(Json).Counts()
+            .WithSummary("Changes the phone number. The id, devices and shares stay. Another account's number gets 409, unless that account is deleted.")
+            .Refuses(StatusCodes.Status409Conflict);
+        api.MapDelete("/accounts/{id}/number", CarrierNumberEndpoints.RemoveAsync).Acts<Account>("removeNumber").Counts()
+            .WithSummary("Takes the phone number from the account, so that another account can get it.");
     }
 
     private static void MapAccess(RouteGroupBuilder api)

@@ -68,5 +68,9 @@ internal sealed record AccountSnapshot(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsDeleted,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool IsRecycled)
 {
+    /// <summary>The number before a change of it, as the carrier API shows it; <see langword="null"/> for every other action.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Number { get; init; }
+
     public static AccountSnapshot Of(SubscriberInfo info) => new(info.Suspension, info.Plan, info.DeletedAt is not null, info.IsRecycled);
 }

@@ -4,12 +4,14 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Silo.Subscribers.Names;
 
 namespace OrleansPim.Silo.Subscribers.Accounts;
 
 /// <summary>Creates the accounts of the carrier API, and passes a phone number from one account to the next (<see cref="RecycledNumbers"/>).</summary>
 /// <remarks>An account gives up its number before another one gets it. So every step can be interrupted and repeated. Thread-safe.</remarks>
-internal sealed class AccountNumbers(PimClient client, AccountControl control)
+internal sealed class AccountNumbers(PimClient client, AccountControl control, NumberAssignment assignment, RegionSet regions)
 {
     private readonly RequestIdSource _requestIds = new();
 
@@ -20,6 +22,8 @@ internal sealed class AccountNumbers(PimClient client, AccountControl control)
         account.Profile?.Check();
         account.Plan?.Check();
         LifetimeOf(account.LinkDays ?? 1);
+        if (account.Number is not null)
+            PhoneNumbers.Read(account.Number);
     }
 
     /// <summary>The lifetime of a setup link.</summary>
@@ -44,6 +48,28 @@ internal sealed class AccountNumbers(PimClient client, AccountControl control)
         }
     }
 
+    /// <summary>Refuses to create an account whose id is the number or the confirmed address of another one, which the new account would displace.</summary>
+    /// <exception cref="InvalidException">The id is such a name.</exception>
+    /// <exception cref="UnavailableException">That cannot be determined now.</exception>
+    public async Task RequireFreeNameAsync(SubscriberId id, CancellationToken cancellationToken)
+    {
+        var holder = PhoneNumbers.IsValid(id.Value) ? await FindRecordedHolderAsync(id, cancellationToken) : await FindConfirmerAsync(id, cancellationToken);
+        if (holder is null || holder == id || await client.Operator.FindAsync(id, ReadConsistency.Linearizable, cancellationToken) is not null)
+            return;
+        throw new InvalidException(
+            InvalidReason.SubscriberId, $"The id {id} is the number or the confirmed address of the account {holder}. Choose another id.");
+    }
+
+    /// <summary>Refuses a number that differs from the id, while version 0.6.0 may still serve.</summary>
+    /// <exception cref="InvalidException">The upgrade is not finalized.</exception>
+    public void RequireUpgrade()
+    {
+        if (regions.Allows(Features.NameRecords))
+            return;
+        throw new InvalidException(
+            InvalidReason.UpgradeNotFinalized, "Version 0.6.0 would ignore the number. Upgrade all processes, and then run: pim upgrade finalize");
+    }
+
     /// <summary>Creates an account, unless it exists. A repeated request gets no link, so it never replaces one that was sent to the subscriber.</summary>
     public async Task<Provisioned> ProvisionAsync(SubscriberId id, NewAccount account, int generation, CancellationToken cancellationToken)
     {
@@ -59,26 +85,37 @@ internal sealed class AccountNumbers(PimClient client, AccountControl control)
             Run = 1,
             IsNew = account.IsNew,
         };
-        var result = await client.Operator.Subscriber(id).ProvisionAsync(request, cancellationToken);
+        var result = new ProvisionResult { Created = false };
+        if (account.Number is null)
+            await CreateAsync(number: null);
+        else if (await client.Operator.FindAsync(id, ReadConsistency.Linearizable, cancellationToken) is null)
+            await assignment.GiveAsync(id, PhoneNumbers.Read(account.Number), CreateAsync, cancellationToken);
         return new Provisioned(await control.ReadAsync(id, cancellationToken), result.Created, account.LinkDays is null ? null : result.Link);
+
+        async Task CreateAsync(SetNumber? number) =>
+            result = await client.Operator.Subscriber(id).ProvisionAsync(request with { Number = number }, cancellationToken);
     }
 
     /// <summary>Gives the number of a deleted account to a new one, unless it has a new owner already.</summary>
     public async Task<Provisioned> RecycleAsync(SubscriberInfo former, NewAccount successor, CancellationToken cancellationToken)
     {
         // An id that would be too long is refused before anything changes.
-        var number = RecycledNumbers.NumberOf(former);
+        var number = SubscriberId.Parse(RecycledNumbers.NumberOf(former));
         SubscriberId.Parse(RecycledNumbers.IdOf(number, Math.Max(former.Generation, 1) + 1));
         await control.ChangeAsync(former.Id, new SetRecycled(true), cancellationToken);
-        var (owner, next) = await RecycledNumbers.SearchAsync(client, number, cancellationToken);
-        return owner is not null
-            ? new Provisioned(await control.ReadAsync(owner.Id, cancellationToken), IsCreated: false, Link: null)
-            : await ProvisionAsync(SubscriberId.Parse(RecycledNumbers.IdOf(number, next)), successor, next, cancellationToken);
+
+        // The generation is read first. If another request creates it meanwhile, this one finds it as the owner, or repeats its creation.
+        var search = await RecycledNumbers.SearchAsync(client, number, cancellationToken);
+        if (await client.FindByNumberAsync(number, cancellationToken) is { } owner)
+            return new Provisioned(await control.ReadAsync(owner.Id, cancellationToken), IsCreated: false, Link: null);
+        var generation = Math.Max(search.Next, 2);
+        var values = successor with { Number = HasRecord(number.Value) ? number.Value : null };
+        return await ProvisionAsync(SubscriberId.Parse(RecycledNumbers.IdOf(number, generation)), values, generation, cancellationToken);
     }
 
     /// <summary>Returns the account that has the number of this one; <see langword="null"/> if there is none.</summary>
-    public Task<SubscriberInfo?> FindOwnerAsync(SubscriberInfo account, CancellationToken cancellationToken) =>
-        client.FindByNumberAsync(RecycledNumbers.NumberOf(account), cancellationToken);
+    public async Task<SubscriberInfo?> FindOwnerAsync(SubscriberInfo account, CancellationToken cancellationToken) =>
+        SubscriberId.TryParse(RecycledNumbers.NumberOf(account), out var number) ? await client.FindByNumberAsync(number, cancellationToken) : null;
 
     /// <summary>Gives a recycled number back to an account.</summary>
     /// <exception cref="InvalidException">The number's owner is not deleted.</exception>
@@ -91,7 +128,31 @@ internal sealed class AccountNumbers(PimClient client, AccountControl control)
             await control.ChangeAsync(owner.Id, new SetRecycled(true), cancellationToken);
         }
 
-        await control.ChangeAsync(former.Id, new SetRecycled(false), cancellationToken);
+        var number = RecycledNumbers.NumberOf(former);
+        if (HasRecord(number) && !former.IsErased)
+            await assignment.GiveAsync(former, number, cancellationToken);
+        else
+            await control.ChangeAsync(former.Id, new SetRecycled(false), cancellationToken);
+    }
+
+    private bool HasRecord(string number) => regions.Allows(Features.NameRecords) && PhoneNumbers.IsValid(number);
+
+    // Most numbers have no record, and then cost one read.
+    private async Task<SubscriberId?> FindRecordedHolderAsync(SubscriberId number, CancellationToken cancellationToken)
+    {
+        if (await client.FindNameAsync(AccountName.OfNumber(number.Value), cancellationToken) is null or { Accounts: [], IsComplete: true })
+            return null;
+        var holder = await client.FindByNumberAsync(number, cancellationToken);
+        return holder?.Id;
+    }
+
+    // Before the records exist, the answer comes from an index that is rarely complete while accounts are added.
+    private async Task<SubscriberId?> FindConfirmerAsync(SubscriberId address, CancellationToken cancellationToken)
+    {
+        var owners = await client.FindOwnersAsync(address.Value, wasConfirmed: null, cancellationToken);
+        if (owners.Found is [var first, ..])
+            return first;
+        return owners is { Failure: { } failure, AreCandidatesRead: false } ? throw failure : null;
     }
 }
 

@@ -5,6 +5,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Subscribers.Names;
 
 namespace OrleansPim.Silo.Subscribers.Accounts;
 
@@ -13,7 +14,7 @@ namespace OrleansPim.Silo.Subscribers.Accounts;
 /// The audit log records that an action began, not how it ended. So each step compares the account with the earlier state, and an undo can be repeated.
 /// It deletes no account that was ever used. Thread-safe.
 /// </remarks>
-internal sealed class ActionUndo(PimClient client, AccountControl control, AccountNumbers numbers, SuspensionStore store)
+internal sealed class ActionUndo(PimClient client, AccountControl control, AccountNumbers numbers, NumberAssignment assignment, SuspensionStore store)
 {
     /// <summary>How far the clocks of the audit log and of a ledger may differ, plus the time that a deletion takes.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
@@ -74,7 +75,8 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
             AccountOrderKinds.DeleteAccount => account.DeletedAt >= first.At - Tolerance
                 ? new Step("return the account", () => client.Operator.Subscriber(id).ReturnAccountAsync(stop))
                 : null,
-            AccountOrderKinds.Number => account.IsRecycled && !before.IsRecycled ? await PlanReclaimAsync(account, stop) : null,
+            AccountOrderKinds.Number when before.Number is { } number => await PlanNumberAsync(account, number, stop),
+            AccountOrderKinds.Number => account.IsRecycled && !before.IsRecycled ? await PlanReclaimAsync(account, first, stop) : null,
             _ when first is { Kind: AccountOrderKinds.SuspendDevice, Device: { } label } =>
                 (await store.ReadAsync(stop)).Any(one => one.Subscriber == id.Value && one.Device == label && one.By == first.By && one.Since >= first.At)
                     ? new Step($"resume the device {label}", () => control.SetDeviceAsync(id, new DeviceId(label), by: null, stop))
@@ -116,9 +118,27 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
             : null;
     }
 
-    private async Task<Step> PlanReclaimAsync(SubscriberInfo former, CancellationToken stop)
+    private async Task<Step?> PlanNumberAsync(SubscriberInfo account, string former, CancellationToken stop)
+    {
+        var hasNumber = RecycledNumbers.IsNumber(RecycledNumbers.NumberOf(account)) && !account.IsRecycled;
+        if (!PhoneNumbers.IsValid(former))
+            return hasNumber ? new Step("remove the number", () => assignment.RemoveAsync(account.Id, stop)) : null;
+        var holder = await client.FindByNumberAsync(SubscriberId.Parse(former), stop);
+        if (holder?.Id == account.Id)
+            return null;
+        if (holder is not { DeletedAt: null })
+            return new Step($"restore the number {former}", () => assignment.GiveAsync(account, former, stop));
+
+        // After a swap, each account waits for the other's number. So the wrong number goes first.
+        var obstacle = $"the account {holder.Id} has the number {former}. Once it is free, run this command again";
+        return hasNumber ? new Step($"remove the number, since {obstacle}", () => assignment.RemoveAsync(account.Id, stop)) : Step.Leave(obstacle);
+    }
+
+    private async Task<Step> PlanReclaimAsync(SubscriberInfo former, AuditRecord action, CancellationToken stop)
     {
         var owner = await numbers.FindOwnerAsync(former, stop);
+        if (owner is { DeletedAt: null } && owner.CreatedAt < action.At - Tolerance)
+            return Step.Leave($"the account {owner.Id} has the number. Once it is free, run this command again");
         if (owner is { DeletedAt: null } and not { Devices.Count: 0, Bytes: 0 })
             return Step.Leave($"the account {owner.Id} is in use");
         return new Step(owner is null ? "take the number back" : $"take the number back from the unused account {owner.Id}", async () =>

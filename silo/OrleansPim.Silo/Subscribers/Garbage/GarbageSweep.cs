@@ -3,6 +3,7 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Errors;
@@ -148,6 +149,9 @@ internal sealed partial class GarbageSweep(
 
         if (standing.IsLeaving && await garbage.ConfirmDeletionAsync(id, standing.Sequence ?? 0, cancellationToken))
             await AccountRemoval.CompleteAsync(() => client.Operator.Subscriber(id).DeleteAccountAsync(cancellationToken));
+        var mayBeDue = standing.AwaitsErasure || standing.IsLeaving;
+        if (mayBeDue && work == GarbageWork.Everything && await garbage.ConfirmErasureAsync(id, cancellationToken))
+            await client.Operator.Subscriber(id).Access.ChangeAccountAsync(new RequestId(settings.Ids.NextId()), new EraseAccount(), cancellationToken);
         if (standing.HasExpiredUploads)
             await client.Operator.Subscriber(id).Uploads.CancelAsync(CancelUpload.Expired.Upload, cancellationToken);
         RegionTraffic.AttributeTo(TrafficCause.Gc);

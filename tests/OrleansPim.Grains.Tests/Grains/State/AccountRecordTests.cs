@@ -211,6 +211,8 @@ public sealed class AccountRecordTests
         var suspension = new StoredSuspension { SinceUnixMs = Time, By = new string('b', AccountSuspension.MaximumNameLength), IsByProgram = true };
         record.Terms = new StoredTerms { Suspension = suspension, EndedUnixMs = Time, Generation = 100, IsRecycled = true }
             .With(new AccountPlan { Name = new string('p', AccountPlan.MaximumNameLength), Quota = AccountPlan.MaximumQuota, LargestFile = 1 << 30 });
+        record.Terms.Number = new string('9', PhoneNumbers.MaximumLength);
+        (record.Terms.NumberSinceUnixMs, record.Terms.FormerHolder, record.Terms.AdmitsFormerHolder) = (Time, Bytes(16), true);
         record.Profile = new StoredProfile { Name = text, Email = text, OwnEmail = text, Phone = text };
         (record.Profile.IsEmailProvisioned, record.Profile.IsOwnEmailProvisioned) = (true, true);
         (record.Profile.Language, record.Profile.TimeZone) = (new string('l', 30), new string('z', text.Length));

@@ -146,6 +146,9 @@ internal sealed class Checker(Deployment service, LossReports reports, Action<st
         var plan = terms.GetProperty("plan");
         var planName = plan.ValueKind == JsonValueKind.Null ? null : plan.GetProperty("name").GetString();
         Observe(account.Plan, planName ?? string.Empty);
+        var number = terms.GetProperty("number").GetString()!;
+        var hasNumber = number.All(char.IsAsciiDigit) && !terms.GetProperty("isRecycled").GetBoolean();
+        Observe(account.Number, hasNumber ? number : string.Empty);
         return status == "active";
     }
 

@@ -34,6 +34,8 @@ internal sealed class Account(string id, string password, List<Fact> allFacts)
 
     public Fact Plan => FactOf("plan");
 
+    public Fact Number => FactOf("number");
+
     /// <summary>Whether the carrier has last said that the account is to be served.</summary>
     public bool IsInService => Existence.Wanted.Exists && !Suspension.Wanted.Exists;
 

@@ -24,7 +24,9 @@ internal sealed class ScriptGenerator
     {
         var steps = new ScriptGenerator(seed).ChooseSteps().Select(PhotoAppSteps.Substitute).ToList();
         var isCluster = seed % 10 == 0;
-        return new Script(isCluster, isCluster ? [.. steps.Select(AddPartition)] : steps);
+        if (isCluster)
+            steps = [.. steps.Select(AddPartition)];
+        return new Script(isCluster, [.. steps.SelectMany(NameSteps.Insert)]);
     }
 
     private static Step AddPartition(Step step, int index) =>

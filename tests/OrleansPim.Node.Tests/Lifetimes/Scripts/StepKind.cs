@@ -15,6 +15,9 @@ internal sealed record StepKind(string Verb, int Weight, Func<Choices, string> C
 
     public bool IsDisaster { get; init; }
 
+    /// <summary>Whether its steps are added to a finished script. A restore does not count them when it goes back.</summary>
+    public bool IsInserted { get; init; }
+
     /// <summary>The verbs of which one follows within a few steps, for the same account.</summary>
     public IReadOnlyList<string> Sequels { get; init; } = [];
 

@@ -67,6 +67,9 @@ internal sealed class Deployment : IAsyncDisposable
     /// <summary>The option that sends a command to the process that writes the backup.</summary>
     public string VaultOption => IsCluster ? $" --url {Find(VaultProcess)?.Administration}" : string.Empty;
 
+    /// <summary>The services of a running silo.</summary>
+    public IServiceProvider Services => Silo!.Node.Services;
+
     private ServiceProcess? Silo => Find(Single, FirstSilo, SecondSilo);
 
     private string Token => IsCluster ? ClusterToken : File.ReadAllText(Path.Combine(Disks.Data, "admin.token")).Trim();

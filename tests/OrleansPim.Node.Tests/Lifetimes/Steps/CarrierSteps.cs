@@ -97,12 +97,19 @@ internal static class CarrierSteps
     // The successor's devices must receive nothing of the former owner, which every sync checks.
     private static async Task RecycleAsync(Lifetime life, Account former, Step step)
     {
-        if (await life.Service.AdministerAsync("PUT", $"v1/accounts/{former.Id}/successor", "{}") is not { Code: 201 } answer)
+        var answer = await life.Service.AdministerAsync("PUT", $"v1/accounts/{former.Id}/successor", "{}");
+        if (answer is { Code: 200 or 201 or 503 })
+            former.Number.Attempt(Value.Absent);
+        if (answer is not { Code: 201 })
             return;
-        var id = JsonElement.Parse(answer.Text).GetProperty("account").GetProperty("id").GetString()!;
+        var created = JsonElement.Parse(answer.Text).GetProperty("account");
+        var id = created.GetProperty("id").GetString()!;
+        var number = created.GetProperty("number").GetString()!;
         if (await CreatePasswordAsync(life, $"subscribers/{id}/devices/browser") is { } password)
         {
             var successor = new Account(id, password, life.Facts) { HasOwnPassword = false };
+            if (number.All(char.IsAsciiDigit))
+                life.Record(successor.Number, new Value(number), isAcknowledged: true);
             await EquipAsync(life, step.Words[0], successor, former.Devices.Select(device => device.Kind));
         }
     }

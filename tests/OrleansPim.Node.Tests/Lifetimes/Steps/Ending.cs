@@ -26,6 +26,7 @@ internal static class Ending
         await life.SyncAllAsync();
         await life.AuditAsync();
         await ShareSteps.ReadAllAsync(life);
+        await NameSteps.CheckAsync(life);
         foreach (var device in FindEntitled(life))
             Checker.CheckAgreement(device, life.Operator.LackingPhotos.Contains(device.Account.Id));
         foreach (var account in FindEntitled(life).Select(device => device.Account).Distinct())

@@ -1,0 +1,31 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace OrleansPim.Contracts.Subscribers;
+
+/// <summary>A name that points to an account, and can pass to another one. Only its hash is stored outside the account.</summary>
+/// <param name="Kind">The kind of name.</param>
+/// <param name="Hash">The first 128 bits of the name's SHA-256, in hexadecimal.</param>
+[GenerateSerializer, Immutable, Alias("pim.AccountName")]
+internal sealed record AccountName([property: Id(0)] string Kind, [property: Id(1)] string Hash)
+{
+    private const string Number = "number";
+
+    /// <summary>Whether the name is a phone number.</summary>
+    public bool IsNumber => Kind == Number;
+
+    /// <summary>The name of a phone number's digits.</summary>
+    public static AccountName OfNumber(string digits) => Of(Number, digits);
+
+    /// <summary>The name of a confirmed email address, whose case does not matter.</summary>
+    public static AccountName OfAddress(string address) => Of("address", address.ToLowerInvariant());
+
+    /// <summary>The name of a person at the identity provider; see <see cref="Access.ProviderSignIn.GetIdentity"/>.</summary>
+    public static AccountName OfIdentity(Guid identity) => Of("subject", identity.ToString("N"));
+
+    private static AccountName Of(string kind, string text)
+    {
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(text));
+        return new AccountName(kind, Convert.ToHexStringLower(hash.AsSpan(0, 16)));
+    }
+}

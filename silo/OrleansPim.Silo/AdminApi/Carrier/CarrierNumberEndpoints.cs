@@ -1,0 +1,80 @@
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Security.Actions;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Subscribers.Accounts;
+using OrleansPim.Silo.Subscribers.Names;
+
+namespace OrleansPim.Silo.AdminApi.Carrier;
+
+/// <summary>The handlers of <see cref="CarrierRoutes"/> that change an account's number. Like the others, they neither log nor count a repetition.</summary>
+internal static class CarrierNumberEndpoints
+{
+    public static async Task<IResult> SetAsync([AsParameters] AccountCall call, AccountNumbers numbers, NumberAssignment assignment, PimClient client)
+    {
+        var request = await StrictRequest.ReadAsync<NumberRequest>(call.Http);
+        var number = PhoneNumbers.Read(request.Number);
+        numbers.RequireUpgrade();
+        var account = await call.ReadAsync();
+        var holder = await client.FindByNumberAsync(SubscriberId.Parse(number), call.Stop);
+        if (account.DeletedAt is not null || holder?.Id == account.Id)
+            return CarrierEndpoints.RefuseDeleted(account) ?? CarrierEndpoints.Answer(account);
+        if (holder is { DeletedAt: null })
+            return RefuseTaken(number, holder);
+
+        // The share is checked first, so that a refused request has taken nothing from the deleted holder.
+        return await call.Admin.RunAsync(CountedAction("change the number", account), [call.Id], () => TakeFromAsync(call, holder, GiveAsync));
+
+        async Task<IResult> GiveAsync()
+        {
+            await assignment.GiveAsync(account, number, call.Stop);
+            return CarrierEndpoints.Answer(await call.ReadAsync());
+        }
+    }
+
+    public static async Task<IResult> RemoveAsync([AsParameters] AccountCall call, AccountNumbers numbers, NumberAssignment assignment)
+    {
+        numbers.RequireUpgrade();
+        var account = await call.ReadAsync();
+        var hasNumber = RecycledNumbers.IsNumber(RecycledNumbers.NumberOf(account)) && !account.IsRecycled;
+        if (account.DeletedAt is not null || !hasNumber)
+            return CarrierEndpoints.RefuseDeleted(account) ?? CarrierEndpoints.Answer(account);
+        return await CarrierEndpoints.RunAsync(call, CountedAction("remove the number", account), account, () => assignment.RemoveAsync(account.Id, call.Stop));
+    }
+
+    /// <summary>Runs the creation of an account with a number, unless an account in use has that number.</summary>
+    public static async Task<IResult> ProvisionAsync(AccountCall call, string typed, AccountNumbers numbers, PimClient client, Func<Task<IResult>> createAsync)
+    {
+        var number = PhoneNumbers.Read(typed);
+        numbers.RequireUpgrade();
+        if (await client.Operator.FindAsync(call.Subscriber, ReadConsistency.Linearizable, call.Stop) is not null)
+            return await createAsync();
+        if (RecycledNumbers.IsNumber(call.Id) && call.Id != number)
+            throw new InvalidException(InvalidReason.SubscriberId, $"An id of only digits counts as a phone number. Add a letter, as in c{call.Id}.");
+        var holder = await client.FindByNumberAsync(SubscriberId.Parse(number), call.Stop);
+        var isTaken = holder is { DeletedAt: null } && holder.Id != call.Subscriber;
+        return isTaken ? RefuseTaken(number, holder!) : await TakeFromAsync(call, holder, createAsync);
+    }
+
+    // The deleted account that loses the number gets its own audit log entry, so that an undo finds that account too.
+    private static Task<IResult> TakeFromAsync(AccountCall call, SubscriberInfo? holder, Func<Task<IResult>> giveAsync)
+    {
+        if (holder is not { DeletedAt: not null })
+            return giveAsync();
+        var kind = CarrierEndpoints.NumberAction("give the number to another account") with { Before = AccountSnapshot.Of(holder) };
+        return call.Admin.RunAsync(kind, [holder.Id.Value], giveAsync);
+    }
+
+    // Whoever has the number can link the account through the identity provider.
+    private static ActionKind CountedAction(string text, SubscriberInfo before) => new(text, AuditRule.LogAndNotify, ApprovalRule.OverLimit)
+    {
+        Category = AccountOrderKinds.Number,
+        Before = AccountSnapshot.Of(before) with { Number = before.IsRecycled ? string.Empty : RecycledNumbers.NumberOf(before) },
+    };
+
+    private static IResult RefuseTaken(string number, SubscriberInfo holder) =>
+        CarrierEndpoints.Refuse("numberTaken", NumberAssignment.Taken(number, holder.Id).Message, StatusCodes.Status409Conflict);
+}

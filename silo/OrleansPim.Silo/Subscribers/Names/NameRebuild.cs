@@ -1,0 +1,114 @@
+using System.Text;
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Access;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Stores;
+
+namespace OrleansPim.Silo.Subscribers.Names;
+
+/// <summary>Writes the name records that the ledgers need, once after the upgrade and once after each recovery (rule N3).</summary>
+/// <remarks>It reads heads without their grains, so an account on hold does not stop it. It can run beside changes, and twice at once. Thread-safe.</remarks>
+internal sealed partial class NameRebuild(LedgerSettings settings, SubscriberListing listing, ILogger<NameRebuild> logger)
+{
+    private const int Parallelism = 32;
+
+    /// <summary>In place of the last subscriber, once all are done. No id looks like it.</summary>
+    private const string Done = "*";
+
+    /// <summary>Holds the recovery for which the records are rebuilt, and the last subscriber that is done.</summary>
+    private static readonly RegisterName Progress = new(new BlobKey($"{BlobCatalog.NamePrefix}rebuild"));
+
+    private readonly NameRecords _records = new(settings);
+
+    /// <summary>Begins or continues the rebuild, unless it is finished.</summary>
+    /// <param name="recovery">The latest recovery; empty if there has been none.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    /// <exception cref="ReplicationException">The regions failed; run it again.</exception>
+    /// <exception cref="UnavailableException">The same.</exception>
+    public async Task RunAsync(Guid recovery, CancellationToken cancellationToken)
+    {
+        RegionTraffic.AttributeTo(TrafficCause.Survey);
+        await using var register = settings.NewRegister(Progress);
+        var progress = new RegisterUpdate(register, settings.Ids, new UpdateLoop(attempts: 5)) { AcceptsLoss = IsDamage };
+        var stored = await progress.ReadAsync(cancellationToken);
+        var start = ReadProgress(stored.Value, recovery);
+        if (start == Done)
+            return;
+        var options = new ParallelOptions { MaxDegreeOfParallelism = Parallelism, CancellationToken = cancellationToken };
+        var pages = Paging.ReadAsync((string? after) => listing.QueryAsync(after ?? start, SubscriberList.MaximumLimit, cancellationToken), page => page.After);
+        await foreach (var page in pages)
+        {
+            await Parallel.ForEachAsync(page.Subscribers, options, async (id, stop) => await RebuildAsync(SubscriberId.Parse(id), stop));
+            var payload = Encoding.ASCII.GetBytes($"{recovery:N} {page.After ?? Done}");
+            await progress.ChangeAsync(_ => (payload, true), cancellationToken);
+        }
+
+        await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
+    }
+
+    private static bool IsDamage(ReplicationException failure) => failure is CorruptReplicasException { IsTooNew: false };
+
+    private static string? ReadProgress(RegisterValue? value, Guid recovery)
+    {
+        var text = value is null ? string.Empty : Encoding.ASCII.GetString(value.Payload.Span);
+        return text.Split(' ') is [var id, var after] && id == $"{recovery:N}" ? after : null;
+    }
+
+    private static bool Has(StoredTerms? terms, string number) => terms is { IsRecycled: false } && terms.Number == number;
+
+    private async Task RebuildAsync(SubscriberId id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await ReadAsync(id, cancellationToken) is not { } state)
+                return;
+            if (NameRecords.FindAddress(state) is { } address)
+                await _records.AddAsync(address, id, cancellationToken);
+            if (NameRecords.FindIdentity(state) is { } identity)
+                await _records.AddAsync(identity, id, cancellationToken);
+            if (state.Stored.Terms is { Number.Length: > 0, IsRecycled: false } terms)
+                await RebuildNumberAsync(id, terms, cancellationToken);
+        }
+        catch (ReplicationException exception) when (IsDamage(exception))
+        {
+            // One damaged account must not make the names of all others unavailable.
+            LogSkipped(new LedgerId(id.Value), exception.Message);
+        }
+    }
+
+    // The vault may have missed that an account gave the number up. Then two ledgers have it, and the later one keeps it.
+    private async Task RebuildNumberAsync(SubscriberId id, StoredTerms terms, CancellationToken cancellationToken)
+    {
+        var name = AccountName.OfNumber(terms.Number);
+        for (var isSettled = false; !isSettled;)
+        {
+            var record = await _records.ReadAsync(name, cancellationToken);
+            if (record.BeginsWith(id))
+                return;
+            var rival = record.Accounts is [var first, ..] ? await ReadAsync(first, cancellationToken) : null;
+            if (Has(rival?.Stored.Terms, terms.Number) && rival!.Stored.Terms.NumberSinceUnixMs >= terms.NumberSinceUnixMs)
+                return;
+            isSettled = await _records.TryPutFirstAsync(name, id, current => current.Version == record.Version, cancellationToken);
+        }
+    }
+
+    private async Task<SubscriberState?> ReadAsync(SubscriberId id, CancellationToken cancellationToken)
+    {
+        var ledger = new LedgerId(id.Value);
+        if (await settings.ReadHeadAsync(ledger, cancellationToken) is not { } head)
+            return null;
+        return StateSummary.Read(head) ?? await new LedgerReplay<SubscriberState>(settings.NewBlobs(ledger), head, logger).RunAsync(cancellationToken);
+    }
+
+    [LoggerMessage(11112, LogLevel.Warning, "The names of ledger {Ledger} were not rebuilt. Once it is repaired, set its number again: {Reason}")]
+    private partial void LogSkipped(LedgerId ledger, string reason);
+}

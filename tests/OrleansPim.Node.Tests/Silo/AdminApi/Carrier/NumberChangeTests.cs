@@ -1,0 +1,256 @@
+using System.Security.Claims;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Gateway.Requests.OpenIdConnect;
+using OrleansPim.Grains.Access;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Silo.Subscribers.Names;
+using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Cli;
+
+namespace OrleansPim.Tests.Silo.AdminApi.Carrier;
+
+/// <summary>Goal: an account outlives its number, and a name reaches one account. Method: a billing program and phones at a real node.</summary>
+[Trait("Category", "Slow")]
+public sealed class NumberChangeTests(RunningNode node) : IClassFixture<RunningNode>
+{
+    private readonly string _since = $"{TimeProvider.System.GetUtcNow():O}";
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    private PimClient Client => node.Node.Services.GetRequiredService<PimClient>();
+
+    [Fact]
+    public async Task Account_whose_id_is_a_number_changes_it_and_keeps_its_devices_and_tokens()
+    {
+        using var billing = await Billing.AddAsync(node, "mover", share: 1);
+        var phone = await CommandLine.AddPhoneAsync(node, "4917010");
+        var token = (await phone.SyncAsync(phone.Contacts, string.Empty)).SyncToken;
+
+        await billing.Api.SetNumberAsync("4917010", "+49 170-11", Stop);
+        var repeated = await billing.Api.SetNumberAsync("4917010", "4917011", Stop);
+
+        Assert.Equal(("4917010", "4917011"), (repeated.Id, repeated.Number));
+        Assert.Equal("4917010", (await billing.Api.GetByNumberAsync("+49 17011", Stop)).Id);
+        Assert.Equal(404, (await billing.SendAsync("GET", "v1/numbers/4917010")).Status);
+        Assert.Equal(207, (await phone.SyncAsync(phone.Contacts, token)).Code);
+        Assert.Equal(new ProgramShare(1, 1), await billing.Api.GetShareAsync(Stop));
+
+        await billing.Api.ProvisionAsync("next-holder", new NewAccount { Number = "4917010" }, Stop);
+
+        Assert.Equal("next-holder", (await billing.Api.GetByNumberAsync("4917010", Stop)).Id);
+        Assert.Equal(429, (await billing.SendAsync("PUT", "v1/accounts/next-holder/number", """{"number":"4917012"}""")).Status);
+    }
+
+    [Fact]
+    public async Task Share_for_a_number_reaches_only_its_present_holder()
+    {
+        using var billing = await Billing.AddAsync(node, "sharing", share: 0);
+        var former = await CommandLine.AddPhoneAsync(node, "4917020");
+        var friend = await CommandLine.AddPhoneAsync(node, "friend");
+        var changed = await CommandLine.RunAsync(node, "subscriber", "number", "4917020", "+49 170 21");
+        Assert.Equal("The account 4917020 has the number 4917021.", changed.Output.Trim());
+
+        await ShareAsync(friend, "4917020");
+        Assert.Equal(0, await CountReceivedAsync(former.Subscriber.Value));
+
+        await billing.Api.ProvisionAsync("newcomer", new NewAccount { Number = "4917020" }, Stop);
+        await ShareAsync(friend, "+49 170 20");
+        Assert.Equal((0, 1), (await CountReceivedAsync("4917020"), await CountReceivedAsync("newcomer")));
+
+        await ShareAsync(friend, "4917021");
+        Assert.Equal(1, await CountReceivedAsync("4917020"));
+    }
+
+    [Fact]
+    public async Task Taken_number_is_refused_and_a_swap_can_be_undone()
+    {
+        using var billing = await Billing.AddAsync(node, "swapper", share: 2);
+        await billing.Api.ProvisionAsync("left", new NewAccount { Number = "4917030" }, Stop);
+        await billing.Api.ProvisionAsync("right", new NewAccount { Number = "4917031" }, Stop);
+
+        var (status, text) = await billing.SendAsync("PUT", "v1/accounts/left/number", """{"number":"4917031"}""");
+        Assert.Equal((409, "numberTaken"), (status, JsonElement.Parse(text).GetProperty("reason").GetString()));
+        Assert.Equal(409, (await billing.SendAsync("PUT", "v1/accounts/third", """{"number":"4917031"}""")).Status);
+        Assert.Equal(400, (await billing.SendAsync("PUT", "v1/accounts/4917031", "{}")).Status);
+        Assert.Equal(400, (await billing.SendAsync("PUT", "v1/accounts/left/number", """{"number":"call me"}""")).Status);
+
+        await billing.Api.RemoveNumberAsync("right", Stop);
+        await billing.Api.SetNumberAsync("left", "4917031", Stop);
+        await billing.Api.SetNumberAsync("right", "4917030", Stop);
+        Assert.Equal(["right", "left"], await HoldersAsync(billing, "4917030", "4917031"));
+
+        await UndoAsync("swapper");
+        await UndoAsync("swapper");
+
+        Assert.Equal(["left", "right"], await HoldersAsync(billing, "4917030", "4917031"));
+    }
+
+    [Fact]
+    public async Task Number_of_a_deleted_account_is_recycled_in_one_call_and_its_owner_cannot_link_the_new_account()
+    {
+        using var billing = await Billing.AddAsync(node, "recycler", share: 1);
+        await billing.Api.ProvisionAsync("leaver", new NewAccount { Number = "4917040" }, Stop);
+        Assert.Null(await SignInAsync("leaver", "former"));
+        await billing.Api.DeleteAsync("leaver", Stop);
+
+        await billing.Api.ProvisionAsync("joiner", new NewAccount { Number = "4917040" }, Stop);
+        var returned = await billing.Api.ReturnAsync("leaver", Stop);
+
+        Assert.True(returned.IsRecycled);
+        Assert.Equal(["joiner"], await HoldersAsync(billing, "4917040"));
+        Assert.Equal(ProviderRefusal.OtherIdentity, await SignInAsync("joiner", "former"));
+
+        (await CommandLine.RunAsync(node, "subscriber", "unlink", "joiner")).Succeeded();
+
+        Assert.Null(await SignInAsync("joiner", "former"));
+    }
+
+    [Fact]
+    public async Task Subject_that_is_the_number_follows_a_change_and_refuses_an_earlier_authentication()
+    {
+        using var billing = await Billing.AddAsync(node, "msisdn", share: 1);
+        await billing.Api.ProvisionAsync("4917050", new NewAccount(), Stop);
+        Assert.Null(await SignInAsync("4917050", "4917050"));
+
+        await billing.Api.SetNumberAsync("4917050", "4917051", Stop);
+
+        Assert.Equal(ProviderRefusal.Outdated, await SignInAsync("4917050", "4917051", TimeSpan.FromMinutes(1)));
+        Assert.Null(await SignInAsync("4917050", "4917051"));
+    }
+
+    [Fact]
+    public async Task Linked_person_reaches_her_account_while_the_provider_and_the_carrier_disagree_about_her_number()
+    {
+        using var billing = await Billing.AddAsync(node, "lagging", share: 1);
+        await billing.Api.ProvisionAsync("linked", new NewAccount { Number = "4917090" }, Stop);
+        await billing.Api.ProvisionAsync("by-number", new NewAccount { Number = "4917095" }, Stop);
+        Assert.Equal("linked", await ReachAsync("person-1", "4917090"));
+        Assert.Equal("by-number", await ReachAsync("4917095", "4917095"));
+
+        Assert.Equal("linked", await ReachAsync("person-1", "4917091"));
+        Assert.Null(await ReachAsync("person-2", "4917091"));
+
+        // The next holder of a number that is the subject has that subject too.
+        await billing.Api.RemoveNumberAsync("by-number", Stop);
+        Assert.Null(await ReachAsync("4917095", "4917095"));
+    }
+
+    [Fact]
+    public async Task Of_accounts_that_race_for_a_number_one_gets_it_and_the_others_keep_theirs()
+    {
+        using var billing = await Billing.AddAsync(node, "racer", share: 8);
+        string[] ids = [.. Enumerable.Range(0, 8).Select(index => $"racer{index}")];
+        foreach (var (index, id) in ids.Index())
+            await billing.Api.ProvisionAsync(id, new NewAccount { Number = $"491706{index}" }, Stop);
+
+        var answers = await Task.WhenAll(ids.Select(id => billing.SendAsync("PUT", $"v1/accounts/{id}/number", """{"number":"4917069"}""")));
+
+        var winner = Assert.Single(ids.Zip(answers), pair => pair.Second.Status == 200).First;
+        foreach (var (index, id) in ids.Index())
+        {
+            var number = id == winner ? "4917069" : $"491706{index}";
+            Assert.Equal(number, (await billing.Api.GetAsync(id, Stop)).Number);
+            Assert.Equal([id], await HoldersAsync(billing, number));
+        }
+    }
+
+    [Fact]
+    public async Task Request_that_stops_after_it_wrote_the_record_takes_no_number_and_blocks_none()
+    {
+        using var billing = await Billing.AddAsync(node, "crasher", share: 1);
+        await billing.Api.ProvisionAsync("patient", new NewAccount { Number = "4917070" }, Stop);
+        var assignment = node.Node.Services.GetRequiredService<NumberAssignment>();
+
+        await Assert.ThrowsAsync<IOException>(() => assignment.GiveAsync(SubscriberId.Parse("crashed"), "4917071", _ => throw new IOException(), Stop));
+
+        Assert.Equal(404, (await billing.SendAsync("GET", "v1/numbers/4917071")).Status);
+        await billing.Api.SetNumberAsync("patient", "4917071", Stop);
+        Assert.Equal(["patient"], await HoldersAsync(billing, "4917071"));
+    }
+
+    [Fact]
+    public async Task Rebuild_gives_a_number_that_two_ledgers_have_to_the_later_holder()
+    {
+        using var billing = await Billing.AddAsync(node, "skewed", share: 0);
+        await billing.Api.ProvisionAsync("z-earlier", new NewAccount { Number = "4917080" }, Stop);
+        await billing.Api.ProvisionAsync("a-later", new NewAccount(), Stop);
+        var later = Client.Operator.Subscriber(SubscriberId.Parse("a-later"));
+        await later.Access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), new SetNumber("4917080", FormerHolder: null), Stop);
+        Assert.Equal(["z-earlier"], await HoldersAsync(billing, "4917080"));
+
+        await node.Node.Services.GetRequiredService<NameRebuild>().RunAsync(Guid.NewGuid(), Stop);
+
+        Assert.Equal(["a-later"], await HoldersAsync(billing, "4917080"));
+    }
+
+    [Fact]
+    public async Task Confirmed_address_has_a_record_at_once_and_cannot_become_an_id()
+    {
+        const string Address = "ann@example.org";
+        using var billing = await Billing.AddAsync(node, "squatter", share: 0);
+        var phone = await CommandLine.AddPhoneAsync(node, "confirmer");
+        var account = Client.Operator.Subscriber(phone.Subscriber);
+        await account.SetProfileAsync(new RequestId(Guid.NewGuid()), DeviceId.Administration, new SubscriberProfile { Email = Address }, Stop);
+        var owner = new DeviceId("phone");
+        var request = new LinkRequest(LinkPurpose.ConfirmEmail, owner) { Email = Address };
+        var link = (await account.Access.MakeLinkAsync(request, Stop)).Link!;
+        var records = new NameRecords(node.Node.Services.GetRequiredService<LedgerSettings>());
+
+        Assert.False(await account.Access.ConfirmEmailAsync(new string('a', link.Secret.Length), owner, Stop));
+        Assert.Empty((await records.ReadAsync(AccountName.OfAddress(Address), Stop)).Accounts);
+        Assert.True(await account.Access.ConfirmEmailAsync(link.Secret, owner, Stop));
+
+        var (status, text) = await billing.SendAsync("PUT", $"v1/accounts/{Address}", "{}");
+        Assert.Equal(400, status);
+        Assert.Contains("confirmed address of the account confirmer", text, StringComparison.Ordinal);
+        Assert.NotEqual(0, (await CommandLine.RunAsync(node, "subscriber", "add", Address)).ExitCode);
+    }
+
+    private static async Task<List<string>> HoldersAsync(Billing billing, params string[] numbers)
+    {
+        var holders = new List<string>();
+        foreach (var number in numbers)
+            holders.Add((await billing.Api.GetByNumberAsync(number, Stop)).Id);
+        return holders;
+    }
+
+    private static async Task ShareAsync(Phone owner, string name)
+    {
+        var grant = JsonSerializer.Serialize(new { kind = "calendar", collection = "calendar", with = name, access = "read" });
+        var answer = await owner.SendAsync("PUT", $"/api/v1/subscribers/{owner.Subscriber}/shares/given", grant, ("Content-Type", "application/json"));
+        answer.EnsureSuccess();
+    }
+
+    private async Task<int> CountReceivedAsync(string id)
+    {
+        var info = await Client.Operator.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Linearizable, Stop);
+        return info.Shares!.Links.Count;
+    }
+
+    private async Task<ProviderRefusal?> SignInAsync(string id, string subject, TimeSpan age = default)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        var request = new ProviderSignIn("https://login.example", subject, now, now - age);
+        return (await Client.Operator.Subscriber(SubscriberId.Parse(id)).Access.SignInByProviderAsync(request, Stop)).Refusal;
+    }
+
+    private async Task<string?> ReachAsync(string subject, string number)
+    {
+        var options = Options.Create(new SubscriberOpenIdOptions { Issuer = "https://login.example", SubscriberClaim = ProviderClaims.PhoneNumber });
+        var provider = ActivatorUtilities.CreateInstance<SubscriberProvider>(node.Node.Services, options);
+        var now = $"{TimeProvider.System.GetUtcNow().ToUnixTimeSeconds()}";
+        Claim[] claims = [new("sub", subject), new("phone_number", $"+{number}"), new("phone_number_verified", "true"), new("iat", now), new("auth_time", now)];
+        var (id, result) = await provider.SignInAsync(new DefaultHttpContext(), new ClaimsPrincipal(new ClaimsIdentity(claims)));
+        return result.Refusal is null ? id.Value : null;
+    }
+
+    private async Task UndoAsync(string name) => (await CommandLine.RunAsync(node, "operator", "undo", name, "--since", _since)).Succeeded();
+}
