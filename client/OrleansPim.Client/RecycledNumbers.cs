@@ -22,7 +22,7 @@ internal static class RecycledNumbers
             return holder;
         var search = await SearchAsync(client, number, cancellationToken).ConfigureAwait(false);
         if (!record.IsComplete && search.Owner is not { DeletedAt: null })
-            throw new UnavailableException("The records of phone numbers are being rebuilt after a recovery. Try again later.");
+            throw Rebuilding();
         return search.Owner;
     }
 
@@ -43,6 +43,9 @@ internal static class RecycledNumbers
             _ => first,
         };
     }
+
+    /// <summary>Whether an account's id derives from a number that the account has given up.</summary>
+    public static bool HasLeftItsNumber(SubscriberInfo account) => IsNumber(FirstIdOf(account).Value) && NumberOf(account) != FirstIdOf(account).Value;
 
     /// <summary>Returns the id of one of a number's owners, which may be too long to be valid.</summary>
     public static string IdOf(SubscriberId number, int generation) => generation == 1 ? number.Value : number.Value + Suffix(generation);
@@ -70,12 +73,26 @@ internal static class RecycledNumbers
         return found;
     }
 
-    /// <summary>Whether an earlier generation of an account is linked to an identity.</summary>
+    /// <summary>Returns the accounts that may have had a number. The one whose id is the number may not exist.</summary>
+    /// <exception cref="UnavailableException">The records are being rebuilt.</exception>
+    public static async Task<List<SubscriberId>> FindHoldersAsync(this PimClient client, string number, CancellationToken cancellationToken)
+    {
+        if (!PhoneNumbers.IsValid(number))
+            return [];
+        var record = await client.FindNameAsync(AccountName.OfNumber(number), cancellationToken).ConfigureAwait(false);
+        return record is { IsComplete: false } ? throw Rebuilding() : [.. (record?.Accounts ?? []).Union([SubscriberId.Parse(number)])];
+    }
+
+    /// <summary>Whether an earlier generation of an account, or another account that has had its number, is linked to an identity.</summary>
+    /// <exception cref="UnavailableException">The records are being rebuilt, so the number may belong to another account.</exception>
     public static async Task<bool> IsFormerOwnerAsync(this PimClient client, SubscriberInfo account, Guid identity, CancellationToken cancellationToken)
     {
-        for (var generation = 1; generation < account.Generation && !account.AdmitsFormerHolder; generation++)
+        var holders = await client.FindHoldersAsync(NumberOf(account), cancellationToken).ConfigureAwait(false);
+        if (account.AdmitsFormerHolder)
+            return false;
+        var generations = Enumerable.Range(1, Math.Max(0, account.Generation - 1)).Select(one => SubscriberId.Parse(IdOf(FirstIdOf(account), one)));
+        foreach (var id in generations.Union(holders).Where(id => id != account.Id))
         {
-            var id = SubscriberId.Parse(IdOf(FirstIdOf(account), generation));
             var former = await FindAsync(client, id, cancellationToken).ConfigureAwait(false);
             if (former?.SignIn?.ProviderIdentity == identity)
                 return true;
@@ -83,6 +100,8 @@ internal static class RecycledNumbers
 
         return false;
     }
+
+    private static UnavailableException Rebuilding() => new("The records of phone numbers are not yet rebuilt after a recovery. Try again later.");
 
     // An account with a number of its own keeps its user name when that number is recycled.
     private static bool Has(SubscriberInfo account, SubscriberId name) =>

@@ -41,8 +41,28 @@ internal sealed class NameRecords(LedgerSettings settings)
 
     /// <summary>Adds an account to the record of an address or a subject. Beyond <see cref="MaximumAccounts"/>, the oldest one leaves.</summary>
     /// <exception cref="ReplicationException">The record may or may not have the account.</exception>
-    public Task AddAsync(AccountName name, SubscriberId account, CancellationToken cancellationToken) =>
-        TryPutFirstAsync(name, account, record => !record.Accounts.Contains(account), cancellationToken);
+    public async Task AddAsync(AccountName name, SubscriberId account, CancellationToken cancellationToken)
+    {
+        await RepairAsync(name, account, cancellationToken);
+        await TryPutFirstAsync(name, account, record => !record.Accounts.Contains(account), cancellationToken);
+    }
+
+    /// <summary>Replaces a record that no quorum has intact by one with a single account. That reaches nobody whose ledger lacks the name.</summary>
+    /// <exception cref="ReplicationException">The regions failed.</exception>
+    public async Task RepairAsync(AccountName name, SubscriberId account, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ReadAsync(name, cancellationToken);
+        }
+        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
+        {
+            await using var register = settings.NewRegister(RegisterOf(name));
+            await register.AcquireAfterLossAsync(cancellationToken);
+            await register.WriteAsync(Encoding.ASCII.GetBytes(account.Value), settings.Ids.NextId(), cancellationToken);
+            await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
+        }
+    }
 
     /// <summary>Writes an account to the front of a record, if a condition holds. The version rises even if the account was first already.</summary>
     /// <returns>Whether the condition held.</returns>

@@ -58,8 +58,11 @@ internal static class SignOutDecider
     {
         if (IsDone(state, requestId))
             return Decision<int>.Nothing(0);
-        if (state.Access().Provider is null)
+        var isUnlinked = state.Access().Provider is not { Subject.IsEmpty: false };
+        if (isUnlinked && state.Stored.Terms is { AdmitsFormerHolder: false } and ({ Generation: > 1 } or { HasNumber: true }))
             return AdmitFormerHolder(state);
+        if (state.Access().Provider is null)
+            return Decision<int>.Nothing(0);
         return AccessEntry.Commit(0, Revocation.OfIdentity(state, time).SignOutAndClose(ProviderDecider.Unlink));
     }
 
@@ -67,12 +70,9 @@ internal static class SignOutDecider
     public static IReadOnlyList<SignedOutDevice> List(SubscriberState state) =>
         [.. state.Access().SignedOut.Where(one => !state.Devices.ContainsKey(one.Device.Id)).Select(one => Describe(state, one))];
 
-    // An account that was never linked refuses only the number's former holders, one of whom may have come back.
+    // An account that is not linked refuses only the number's former holders, one of whom may have come back.
     private static Decision<int> AdmitFormerHolder(SubscriberState state)
     {
-        var refusesSomebody = state.Stored.Terms is { AdmitsFormerHolder: false } and ({ Generation: > 1 } or { FormerHolder.IsEmpty: false });
-        if (!refusesSomebody)
-            return Decision<int>.Nothing(0);
         var record = AccountRecord.Copy(state);
         record.Terms.AdmitsFormerHolder = true;
         return Decision<int>.Commit(AccountRecord.ToEntry(record, RequestKind.Access), _ => 0);

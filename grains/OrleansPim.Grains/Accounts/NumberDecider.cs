@@ -27,13 +27,24 @@ internal static class NumberDecider
         return Decision<int>.Commit(AccountRecord.ToEntry(record, RequestKind.Account), _ => 0).EvenIfDeleted();
     }
 
-    /// <summary>Writes the number into a copy of the account record.</summary>
-    public static void Apply(StoredSubscriber record, SetNumber change, DateTimeOffset time)
+    /// <summary>Writes the number into the record of a new account, and into its profile, unless that has one.</summary>
+    public static void ApplyToNew(StoredSubscriber record, SetNumber change, DateTimeOffset time)
+    {
+        Apply(record, change, time);
+        record.Profile ??= new StoredProfile();
+        if (record.Profile.Phone.Length == 0)
+            record.Profile.Phone = $"+{change.Number}";
+    }
+
+    private static void Apply(StoredSubscriber record, SetNumber change, DateTimeOffset time)
     {
         var terms = record.Terms ??= new StoredTerms();
         terms.Number = change.Number;
         terms.NumberSinceUnixMs = time.ToUnixTimeMilliseconds();
-        terms.FormerHolder = change.FormerHolder is { } former ? ByteString.CopyFrom(former.ToByteArray()) : ByteString.Empty;
+
+        // An account that gets its number back must not refuse its own owner.
+        var former = change.FormerHolder is { } identity ? ByteString.CopyFrom(identity.ToByteArray()) : ByteString.Empty;
+        terms.FormerHolder = former == record.Access?.Provider?.Subject ? ByteString.Empty : former;
         terms.AdmitsFormerHolder = false;
         terms.IsRecycled = false;
     }

@@ -53,7 +53,7 @@ internal static class TermsDecider
         {
             replaced.Subscriber.Terms = new StoredTerms { Generation = request.Generation }.With(request.Plan ?? AccountPlan.Default);
             if (request.Number is { } number)
-                NumberDecider.Apply(replaced.Subscriber, number, time);
+                NumberDecider.ApplyToNew(replaced.Subscriber, number, time);
         }
 
         return Decision<ProvisionResult>.Commit(content, creation.Answer);

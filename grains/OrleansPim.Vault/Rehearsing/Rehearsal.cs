@@ -98,9 +98,20 @@ internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
         var elapsed = regions.Time.GetElapsedTime(startedAt);
         if ((FindGap(history, replay, tip) ?? await CheckContentAsync(history, replay, cancellationToken)) is { } lack)
             return new RehearsalResult(history, lack) { IsMissing = true, Suspects = replay.Unreadable };
-        return Compare(replay.State, await ReadLivingAsync(history.Subscriber, replay.Chain, cancellationToken)) is { } difference
-            ? new RehearsalResult(history, difference)
-            : new RehearsalResult(history, null) { Verified = replay, Elapsed = elapsed };
+        var living = await ReadLivingAsync(history.Subscriber, replay.Chain, cancellationToken);
+        if (Compare(replay.State, living) is not { } difference)
+            return new RehearsalResult(history, null) { Verified = replay, Elapsed = elapsed };
+        var isErasedSince = living.State is null && replay.State.IsDeleted && await IsErasedAsync(history.Subscriber, cancellationToken);
+        return new RehearsalResult(history, isErasedSince ? null : difference);
+    }
+
+    // An erasure removes the earlier entries from the regions, possibly before the next backup has its own entry.
+    private async Task<bool> IsErasedAsync(LedgerId id, CancellationToken cancellationToken)
+    {
+        if (await regions.ReadHeadAsync(id, cancellationToken) is not { } head)
+            return false;
+        var (newest, _) = await ReadLivingAsync(id, head.Chain, cancellationToken);
+        return newest is { Stored.Deletion.IsErased: true };
     }
 
     // The replay may get further than the tip: another vault process may have written more, or cut the same entries differently.

@@ -63,7 +63,7 @@ internal sealed partial class SubscriberProvider(
         var account = owner is null
             ? await client.FindByNumberAsync(id, http.RequestAborted)
             : await client.Operator.Subscriber(id).GetInfoAsync(ReadConsistency.Bounded, http.RequestAborted);
-        account ??= await FindLinkedAccountAsync(request, http.RequestAborted);
+        account ??= await FindLinkedAccountAsync(request, name, http.RequestAborted);
         var result = account is null ? new ProviderSignInResult(ProviderRefusal.NoAccount) : await SignInAsync(account, name, request, http.RequestAborted);
         if (result.Refusal is { } refusal)
             ReportRefusal(refusal.ToString());
@@ -86,15 +86,24 @@ internal sealed partial class SubscriberProvider(
             LogUnavailable(logger, failure.Message);
     }
 
-    // The provider may learn of a new number before the carrier's program, or after it. A subject that is a number or an address passes to other people.
-    private async Task<SubscriberInfo?> FindLinkedAccountAsync(ProviderSignIn request, CancellationToken cancellationToken)
+    private static bool HasNumberInSubject(ProviderSignIn request, string name)
     {
-        if (PhoneNumbers.TryRead(request.Subject) is not null || ConfirmedAddresses.IsAddress(request.Subject))
+        const int Significant = 7;
+        var digits = string.Concat(request.Subject.Where(char.IsAsciiDigit));
+        return PhoneNumbers.IsValid(name) && digits.Contains(name[Math.Max(0, name.Length - Significant)..], StringComparison.Ordinal);
+    }
+
+    // The provider may learn of a new number before the carrier's program does. Some providers derive the subject from the number, which then passes to
+    // the number's next holder. So an account that has had this number is never reached.
+    private async Task<SubscriberInfo?> FindLinkedAccountAsync(ProviderSignIn request, string name, CancellationToken cancellationToken)
+    {
+        if (!PhoneNumbers.IsValid(name) || HasNumberInSubject(request, name))
             return null;
+        var formerHolders = await client.FindHoldersAsync(name, cancellationToken);
         var identity = request.GetIdentity();
         var record = await client.FindNameAsync(AccountName.OfIdentity(identity), cancellationToken);
         var linked = new List<SubscriberInfo>();
-        foreach (var candidate in record is { IsComplete: true } ? record.Accounts : [])
+        foreach (var candidate in record is { IsComplete: true } ? record.Accounts.Except(formerHolders) : [])
         {
             var account = await client.Operator.FindAsync(candidate, ReadConsistency.Linearizable, cancellationToken);
             if (account is { DeletedAt: null } && account.SignIn?.ProviderIdentity == identity)
@@ -108,14 +117,15 @@ internal sealed partial class SubscriberProvider(
     {
         // The provider may still list a recycled phone number for its former owner, who is refused. A subject that is the number itself is exempt,
         // because the new owner has the same subject.
-        if (account.SignIn?.ProviderIdentity is null && request.Subject != name
+        var isSubjectTheName = request.Subject == name || PhoneNumbers.TryRead(request.Subject) == name;
+        if (account.SignIn?.ProviderIdentity is null && !isSubjectTheName
             && await client.IsFormerOwnerAsync(account, request.GetIdentity(), cancellationToken))
         {
             return new ProviderSignInResult(ProviderRefusal.OtherIdentity);
         }
 
         // With that same subject, only the time of the authentication tells the two owners apart.
-        if (account.Generation > 1 && request.Subject == name && request.AuthenticatedAt == DateTimeOffset.UnixEpoch)
+        if (account.Generation > 1 && isSubjectTheName && request.AuthenticatedAt == DateTimeOffset.UnixEpoch)
             return new ProviderSignInResult(ProviderRefusal.Outdated);
         traffic.Admit(account.Id, DeviceId.Provider);
         return await client.Operator.Subscriber(account.Id).Access.SignInByProviderAsync(request, cancellationToken);

@@ -24,10 +24,16 @@ internal static class CarrierEndpoints
 
     public static async Task<IResult> GetAsync([AsParameters] AccountCall call) => Answer(await call.ReadAsync());
 
-    public static async Task<IResult> GetByNumberAsync(string number, PimClient client, AccountControl control, CancellationToken stop) =>
-        await client.FindByNumberAsync(SubscriberId.Parse(PhoneNumbers.ToName(number)), stop) is { } owner
+    public static async Task<IResult> GetByNumberAsync(string number, PimClient client, AccountControl control, CancellationToken stop)
+    {
+        // Digits with dashes may be a user name or a number.
+        var owner = await client.FindByNumberAsync(SubscriberId.Parse(PhoneNumbers.ToName(number)), stop);
+        if (owner is null && PhoneNumbers.TryRead(number) is { } digits && digits != PhoneNumbers.ToName(number))
+            owner = await client.FindByNumberAsync(SubscriberId.Parse(digits), stop);
+        return owner is not null
             ? Answer(await control.ReadAsync(owner.Id, stop))
             : TypedResults.Problem($"No account has the number {number}.", statusCode: StatusCodes.Status404NotFound);
+    }
 
     public static async Task<IResult> GetShareAsync(HttpContext http, AccountLimit limit, TimeProvider time, CancellationToken stop) =>
         Caller.Of(http) is { IsProgram: true } program
@@ -41,7 +47,7 @@ internal static class CarrierEndpoints
         call.Control.RequireUpgrade();
         await numbers.CheckIdAsync(id, call.Stop);
         await numbers.RequireFreeNameAsync(id, call.Stop);
-        return account.Number is { } number ? await CarrierNumberEndpoints.ProvisionAsync(call, number, numbers, client, CreateAsync) : await CreateAsync();
+        return await CarrierNumberEndpoints.ProvisionAsync(call, account.Number, numbers, client, CreateAsync);
 
         Task<IResult> CreateAsync() => call.Admin.RunAsync(Provision, async () =>
         {
@@ -134,6 +140,8 @@ internal static class CarrierEndpoints
         if (successor.Number is not null)
             throw new InvalidException(InvalidReason.Argument, "A successor gets the number of the former account, so its body has no number.");
         var former = await call.ReadToChangeAsync();
+        if (CarrierNumberEndpoints.RefuseLeftNumber(former) is { } refusal)
+            return refusal;
         var number = RecycledNumbers.NumberOf(former);
         if (former.Number is not null && !RecycledNumbers.IsNumber(number))
             return Refuse("noNumber", $"The account {former.Id} has no number. Provision an account with the field number instead.");

@@ -19,6 +19,8 @@ internal static class CarrierNumberEndpoints
         var number = PhoneNumbers.Read(request.Number);
         numbers.RequireUpgrade();
         var account = await call.ReadAsync();
+        if (RecycledNumbers.NumberOf(account) == number && !account.IsRecycled)
+            await assignment.RepairAsync(account, call.Stop);
         var holder = await client.FindByNumberAsync(SubscriberId.Parse(number), call.Stop);
         if (account.DeletedAt is not null || holder?.Id == account.Id)
             return CarrierEndpoints.RefuseDeleted(account) ?? CarrierEndpoints.Answer(account);
@@ -26,7 +28,8 @@ internal static class CarrierNumberEndpoints
             return RefuseTaken(number, holder);
 
         // The share is checked first, so that a refused request has taken nothing from the deleted holder.
-        return await call.Admin.RunAsync(CountedAction("change the number", account), [call.Id], () => TakeFromAsync(call, holder, GiveAsync));
+        var action = CountedAction("change the number", account);
+        return await RefuseIfOvertakenAsync(call.Admin.RunAsync(action, [call.Id], () => TakeFromAsync(call, holder, GiveAsync)));
 
         async Task<IResult> GiveAsync()
         {
@@ -45,18 +48,46 @@ internal static class CarrierNumberEndpoints
         return await CarrierEndpoints.RunAsync(call, CountedAction("remove the number", account), account, () => assignment.RemoveAsync(account.Id, call.Stop));
     }
 
-    /// <summary>Runs the creation of an account with a number, unless an account in use has that number.</summary>
-    public static async Task<IResult> ProvisionAsync(AccountCall call, string typed, AccountNumbers numbers, PimClient client, Func<Task<IResult>> createAsync)
+    /// <summary>Runs the creation of an account, unless an account in use has its number.</summary>
+    public static async Task<IResult> ProvisionAsync(AccountCall call, string? typed, AccountNumbers numbers, PimClient client, Func<Task<IResult>> createAsync)
     {
+        if (typed is null && !RecycledNumbers.IsNumber(call.Id))
+            return await createAsync();
+        var existing = await client.Operator.FindAsync(call.Subscriber, ReadConsistency.Linearizable, call.Stop);
+        if (typed is null)
+            return RefuseLeftNumber(existing) ?? await RefuseIfOvertakenAsync(createAsync());
         var number = PhoneNumbers.Read(typed);
         numbers.RequireUpgrade();
-        if (await client.Operator.FindAsync(call.Subscriber, ReadConsistency.Linearizable, call.Stop) is not null)
+
+        // An unused account without a number may have lost a race for this one, and its repeated request must not report success.
+        if (existing is not (null or { Number: "", Devices.Count: 0, DeletedAt: null }))
             return await createAsync();
         if (RecycledNumbers.IsNumber(call.Id) && call.Id != number)
             throw new InvalidException(InvalidReason.SubscriberId, $"An id of only digits counts as a phone number. Add a letter, as in c{call.Id}.");
         var holder = await client.FindByNumberAsync(SubscriberId.Parse(number), call.Stop);
-        var isTaken = holder is { DeletedAt: null } && holder.Id != call.Subscriber;
-        return isTaken ? RefuseTaken(number, holder!) : await TakeFromAsync(call, holder, createAsync);
+        if (holder is { DeletedAt: null } && holder.Id != call.Subscriber)
+            return RefuseTaken(number, holder);
+        return await RefuseIfOvertakenAsync(TakeFromAsync(call, existing is null ? holder : null, createAsync));
+    }
+
+    /// <summary>Refuses a request that takes an id for a number which the account has given up. The caller means the next holder.</summary>
+    public static IResult? RefuseLeftNumber(SubscriberInfo? account) => account is not null && RecycledNumbers.HasLeftItsNumber(account)
+        ? CarrierEndpoints.Refuse(
+            "numberChanged",
+            $"The account {account.Id} has changed its number. For the number's next holder, provision another id with the field number.",
+            StatusCodes.Status409Conflict)
+        : null;
+
+    private static async Task<IResult> RefuseIfOvertakenAsync(Task<IResult> action)
+    {
+        try
+        {
+            return await action;
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.NotDeleted)
+        {
+            return CarrierEndpoints.Refuse("numberTaken", exception.Message, StatusCodes.Status409Conflict);
+        }
     }
 
     // The deleted account that loses the number gets its own audit log entry, so that an undo finds that account too.
@@ -72,7 +103,11 @@ internal static class CarrierNumberEndpoints
     private static ActionKind CountedAction(string text, SubscriberInfo before) => new(text, AuditRule.LogAndNotify, ApprovalRule.OverLimit)
     {
         Category = AccountOrderKinds.Number,
-        Before = AccountSnapshot.Of(before) with { Number = before.IsRecycled ? string.Empty : RecycledNumbers.NumberOf(before) },
+        Before = AccountSnapshot.Of(before) with
+        {
+            Number = before.IsRecycled ? string.Empty : RecycledNumbers.NumberOf(before),
+            Identity = before.SignIn?.ProviderIdentity,
+        },
     };
 
     private static IResult RefuseTaken(string number, SubscriberInfo holder) =>

@@ -37,7 +37,7 @@ internal static class CarrierRoutes
             .WithSummary("Returns a deleted account with its data and passwords, until deletion.goneAt.");
         api.MapPut("/accounts/{id}/successor", CarrierEndpoints.RecycleAsync).Acts<ProvisionedAccount>("recycleNumber")
             .WithSummary("Gives the number of a deleted account to a new, empty account with another id. If the number has a new owner, nothing changes.")
-            .Accepts<NewAccount>(Json).Produces<ProvisionedAccount>(StatusCodes.Status201Created);
+            .Accepts<NewAccount>(Json).Produces<ProvisionedAccount>(StatusCodes.Status201Created).Refuses(StatusCodes.Status409Conflict);
         api.MapDelete("/accounts/{id}/successor", CarrierEndpoints.ReclaimAsync).Acts<Account>("reclaimNumber")
             .WithSummary("Gives a recycled number back to this account. The account of the later owner must be deleted.");
     }

@@ -72,5 +72,9 @@ internal sealed record AccountSnapshot(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Number { get; init; }
 
+    /// <summary>The provider's identity that the account was linked to before a change of its number.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Guid? Identity { get; init; }
+
     public static AccountSnapshot Of(SubscriberInfo info) => new(info.Suspension, info.Plan, info.DeletedAt is not null, info.IsRecycled);
 }

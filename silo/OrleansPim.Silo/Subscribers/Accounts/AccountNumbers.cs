@@ -86,11 +86,15 @@ internal sealed class AccountNumbers(PimClient client, AccountControl control, N
             IsNew = account.IsNew,
         };
         var result = new ProvisionResult { Created = false };
-        if (account.Number is null)
+        var digits = account.Number is null ? id.Value : PhoneNumbers.Read(account.Number);
+        if (!HasRecord(digits))
             await CreateAsync(number: null);
         else if (await client.Operator.FindAsync(id, ReadConsistency.Linearizable, cancellationToken) is null)
-            await assignment.GiveAsync(id, PhoneNumbers.Read(account.Number), CreateAsync, cancellationToken);
+            await assignment.GiveAsync(id, digits, change => CreateAsync(NeedsStoring(change) ? change : null), cancellationToken);
         return new Provisioned(await control.ReadAsync(id, cancellationToken), result.Created, account.LinkDays is null ? null : result.Link);
+
+        // An id that is the number says enough, unless the number has had a holder.
+        bool NeedsStoring(SetNumber change) => account.Number is not null || change.FormerHolder is not null;
 
         async Task CreateAsync(SetNumber? number) =>
             result = await client.Operator.Subscriber(id).ProvisionAsync(request with { Number = number }, cancellationToken);

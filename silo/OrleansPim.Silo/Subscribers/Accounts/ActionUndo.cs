@@ -75,7 +75,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
             AccountOrderKinds.DeleteAccount => account.DeletedAt >= first.At - Tolerance
                 ? new Step("return the account", () => client.Operator.Subscriber(id).ReturnAccountAsync(stop))
                 : null,
-            AccountOrderKinds.Number when before.Number is { } number => await PlanNumberAsync(account, number, stop),
+            AccountOrderKinds.Number when before.Number is { } number => WithUnlinking(await PlanNumberAsync(account, number, stop), account, before, stop),
             AccountOrderKinds.Number => account.IsRecycled && !before.IsRecycled ? await PlanReclaimAsync(account, first, stop) : null,
             _ when first is { Kind: AccountOrderKinds.SuspendDevice, Device: { } label } =>
                 (await store.ReadAsync(stop)).Any(one => one.Subscriber == id.Value && one.Device == label && one.By == first.By && one.Since >= first.At)
@@ -118,6 +118,19 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
             : null;
     }
 
+    // Whoever has linked the account since may have done so with the wrong number. The number goes first, or that person could link it again.
+    private Step? WithUnlinking(Step? step, SubscriberInfo account, AccountSnapshot before, CancellationToken stop)
+    {
+        var isLinkedSince = account is { DeletedAt: null, SignIn.ProviderIdentity: { } identity } && identity != before.Identity;
+        if (!isLinkedSince || step is not { Run: { } run })
+            return step;
+        return new Step($"{step.Text}, and unlink and sign out the person who has signed in with the other number", async () =>
+        {
+            await run();
+            await control.ChangeAsync(account.Id, new UnlinkIdentity(), stop);
+        });
+    }
+
     private async Task<Step?> PlanNumberAsync(SubscriberInfo account, string former, CancellationToken stop)
     {
         var hasNumber = RecycledNumbers.IsNumber(RecycledNumbers.NumberOf(account)) && !account.IsRecycled;
@@ -137,14 +150,20 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
     private async Task<Step> PlanReclaimAsync(SubscriberInfo former, AuditRecord action, CancellationToken stop)
     {
         var owner = await numbers.FindOwnerAsync(former, stop);
-        if (owner is { DeletedAt: null } && owner.CreatedAt < action.At - Tolerance)
-            return Step.Leave($"the account {owner.Id} has the number. Once it is free, run this command again");
-        if (owner is { DeletedAt: null } and not { Devices.Count: 0, Bytes: 0 })
+        if (owner is not { DeletedAt: null })
+            return new Step("take the number back", () => numbers.ReclaimAsync(former, stop));
+        if (owner is not { Devices.Count: 0, Bytes: 0 })
             return Step.Leave($"the account {owner.Id} is in use");
-        return new Step(owner is null ? "take the number back" : $"take the number back from the unused account {owner.Id}", async () =>
+
+        // Only a successor exists for nothing but this number. Any other account has its own id, which a deletion would use up.
+        var isSuccessor = owner.Generation > 1 && owner.CreatedAt >= action.At - Tolerance;
+        var text = isSuccessor ? $"delete the unused account {owner.Id}, and take its number back" : $"take the number back from the unused account {owner.Id}";
+        return new Step(text, async () =>
         {
-            if (owner is { DeletedAt: null })
+            if (isSuccessor)
                 await client.Operator.Subscriber(owner.Id).DeleteAccountAsync(stop);
+            else
+                await assignment.RemoveAsync(owner.Id, stop);
             await numbers.ReclaimAsync(former, stop);
         });
     }

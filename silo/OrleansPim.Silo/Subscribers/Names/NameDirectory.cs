@@ -94,7 +94,7 @@ internal sealed partial class NameDirectory(
         }
     }
 
-    [LoggerMessage(11111, LogLevel.Warning, "The rebuild of the name records was interrupted. A later lookup continues it: {Reason}")]
+    [LoggerMessage(11111, LogLevel.Warning, "The rebuild of the name records is not finished. A later lookup continues it: {Reason}")]
     private partial void LogInterrupted(string reason);
 
     private sealed record Attempt(Guid Recovery, long StartedAt, Task<bool> Succeeds);

@@ -41,6 +41,20 @@ internal sealed class NumberAssignment(PimClient client, NameRecords records)
     public Task GiveAsync(SubscriberId id, string number, Func<SetNumber, Task> createAsync, CancellationToken cancellationToken) =>
         GiveAsync(id, number, createAsync, new SetNumber(string.Empty, FormerHolder: null), cancellationToken);
 
+    /// <summary>Writes the record of the number in an account's ledger again, if every copy of it is damaged.</summary>
+    public async Task RepairAsync(SubscriberInfo account, CancellationToken cancellationToken)
+    {
+        var number = RecycledNumbers.NumberOf(account);
+        try
+        {
+            await records.RepairAsync(AccountName.OfNumber(number), account.Id, cancellationToken);
+        }
+        catch (ReplicationException exception)
+        {
+            throw new UnavailableException($"The record of the number cannot be read now. {exception.Message}", exception);
+        }
+    }
+
     /// <summary>Takes the number from an account. The record stays, and tells the next holder's account who had the number.</summary>
     public Task RemoveAsync(SubscriberId id, CancellationToken cancellationToken) =>
         ChangeAsync(id, new SetNumber(string.Empty, FormerHolder: null), cancellationToken);
@@ -57,7 +71,8 @@ internal sealed class NumberAssignment(PimClient client, NameRecords records)
             if (await records.TryPutFirstAsync(AccountName.OfNumber(number), id, record => record.BeginsWith(id), CancellationToken.None))
                 return;
             await ChangeAsync(id, undo, CancellationToken.None);
-            throw Contended(number);
+            throw new InvalidException(
+                InvalidReason.NotDeleted, $"Another account got the number {number} at the same time. The account {id} exists without it.");
         }
         catch (ReplicationException exception)
         {

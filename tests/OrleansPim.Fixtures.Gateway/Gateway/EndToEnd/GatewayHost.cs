@@ -19,6 +19,7 @@ using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Subscribers;
+using OrleansPim.Silo.Subscribers.Names;
 using OrleansPim.Silo.Subscribers.Scheduling;
 using OrleansPim.Silo.Subscribers.Search;
 using OrleansPim.TestKit.Metering;
@@ -102,6 +103,7 @@ public sealed class GatewayHost : IAsyncLifetime
         builder.Services.AddSingleton<SubscriberRound>().AddSingleton<ProfileSource>()
             .AddSingleton<SubscriberIndex>()
             .AddSingleton(services => NewDirectory(services.GetRequiredService<SubscriberIndex>(), TimeProvider.System));
+        builder.Services.AddSingleton<NameDirectory>().AddSingleton<NameRebuild>();
         Scheduling?.AddTo(builder.Services);
         Configure?.Invoke(builder.Services);
         _application = builder.Build();

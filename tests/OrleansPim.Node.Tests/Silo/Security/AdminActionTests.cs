@@ -61,6 +61,8 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
         new("PUT /v1/accounts/{id}/successor", "give the number to a new account", Body: "{}"),
         new("DELETE /v1/accounts/{id}/successor", "give the number back to the account"),
         new("POST /v1/accounts/{id}/return", "bring the deleted account back"),
+        new("PUT /v1/accounts/{id}/number", "change the number", Body: """{"number":"4917099"}"""),
+        new("DELETE /v1/accounts/{id}/number", "remove the number"),
         new("DELETE /subscribers/{id}/outbox", "discard the waiting invitations"),
         new("PUT /operators/{name}/share", "let the program X lock out 5 accounts a day", "?accounts=5"),
         new("POST /operators/{name}/undo", "undo the actions of X since 2020-01-02 00:00:00Z", "?since=2020-01-02"),

@@ -120,6 +120,8 @@ public sealed class RouteRolesTests(RunningNode node)
         "POST /admin/v1/accounts/{id}/return: operator",
         "PUT /admin/v1/accounts/{id}/suspension: operator",
         "DELETE /admin/v1/accounts/{id}/suspension: operator",
+        "PUT /admin/v1/accounts/{id}/number: operator",
+        "DELETE /admin/v1/accounts/{id}/number: operator",
         "PUT /admin/v1/accounts/{id}/successor: operator",
         "DELETE /admin/v1/accounts/{id}/successor: operator",
         "DELETE /admin/subscribers/{id}/outbox: operator",

@@ -6,11 +6,13 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway.Requests.OpenIdConnect;
 using OrleansPim.Grains.Access;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Silo.Subscribers.Names;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Cli;
@@ -40,6 +42,9 @@ public sealed class NumberChangeTests(RunningNode node) : IClassFixture<RunningN
         Assert.Equal(("4917010", "4917011"), (repeated.Id, repeated.Number));
         Assert.Equal("4917010", (await billing.Api.GetByNumberAsync("+49 17011", Stop)).Id);
         Assert.Equal(404, (await billing.SendAsync("GET", "v1/numbers/4917010")).Status);
+        Assert.Equal("4917010", (await billing.Api.GetByNumberAsync("49-170-11", Stop)).Id);
+        Assert.Equal(409, (await billing.SendAsync("PUT", "v1/accounts/4917010", "{}")).Status);
+        Assert.Equal(409, (await billing.SendAsync("PUT", "v1/accounts/4917010/successor", "{}")).Status);
         Assert.Equal(207, (await phone.SyncAsync(phone.Contacts, token)).Code);
         Assert.Equal(new ProgramShare(1, 1), await billing.Api.GetShareAsync(Stop));
 
@@ -127,20 +132,75 @@ public sealed class NumberChangeTests(RunningNode node) : IClassFixture<RunningN
     }
 
     [Fact]
-    public async Task Linked_person_reaches_her_account_while_the_provider_and_the_carrier_disagree_about_her_number()
+    public async Task Linked_person_reaches_her_account_with_a_number_that_only_the_provider_knows_but_never_with_her_old_one()
     {
         using var billing = await Billing.AddAsync(node, "lagging", share: 1);
         await billing.Api.ProvisionAsync("linked", new NewAccount { Number = "4917090" }, Stop);
         await billing.Api.ProvisionAsync("by-number", new NewAccount { Number = "4917095" }, Stop);
         Assert.Equal("linked", await ReachAsync("person-1", "4917090"));
-        Assert.Equal("by-number", await ReachAsync("4917095", "4917095"));
+        Assert.Equal("by-number", await ReachAsync("hash-of-the-number", "4917095"));
 
         Assert.Equal("linked", await ReachAsync("person-1", "4917091"));
         Assert.Null(await ReachAsync("person-2", "4917091"));
 
-        // The next holder of a number that is the subject has that subject too.
+        // The next holder of a number from which the subject derives has that subject too.
         await billing.Api.RemoveNumberAsync("by-number", Stop);
-        Assert.Null(await ReachAsync("4917095", "4917095"));
+        Assert.Null(await ReachAsync("hash-of-the-number", "4917095"));
+    }
+
+    [Fact]
+    public async Task Undo_of_a_number_change_signs_out_whoever_linked_the_account_with_that_number()
+    {
+        using var billing = await Billing.AddAsync(node, "stolen-token", share: 1);
+        await billing.Api.ProvisionAsync("victim", new NewAccount { Number = "4917100" }, Stop);
+        await billing.Api.SetNumberAsync("victim", "4917101", Stop);
+        Assert.Equal("victim", await ReachAsync("intruder", "4917101"));
+
+        await UndoAsync("stolen-token");
+
+        var info = await Client.Operator.Subscriber(SubscriberId.Parse("victim")).GetInfoAsync(ReadConsistency.Linearizable, Stop);
+        Assert.Empty(info.Devices);
+        Assert.Null(await ReachAsync("intruder", "4917101"));
+        Assert.Null(await SignInAsync("victim", "owner", TimeSpan.FromSeconds(-2)));
+    }
+
+    [Fact]
+    public async Task Former_holder_links_no_later_account_of_the_number_until_staff_admit_her()
+    {
+        using var billing = await Billing.AddAsync(node, "chained", share: 3);
+        await billing.Api.ProvisionAsync("first", new NewAccount { Number = "4917110" }, Stop);
+        await billing.Api.ProvisionAsync("mistaken", new NewAccount { Number = "4917112" }, Stop);
+        Assert.Equal(("first", "mistaken"), (await ReachAsync("one", "4917110"), await ReachAsync("two", "4917112")));
+        await billing.Api.SetNumberAsync("first", "4917111", Stop);
+        await billing.Api.SetNumberAsync("mistaken", "4917110", Stop);
+        await billing.Api.SetNumberAsync("mistaken", "4917112", Stop);
+
+        await billing.Api.ProvisionAsync("4917110", new NewAccount(), Stop);
+        await billing.Api.SecureAsync("4917110", Guid.NewGuid(), Stop);
+
+        Assert.Null(await ReachAsync("one", "4917110"));
+        Assert.Null(await ReachAsync("two", "4917110"));
+        await billing.Api.UnlinkAsync("4917110", Guid.NewGuid(), Stop);
+        Assert.Equal("4917110", await ReachAsync("one", "4917110"));
+    }
+
+    [Fact]
+    public async Task Rebuild_is_not_finished_while_an_account_is_lost_and_then_writes_its_number()
+    {
+        using var billing = await Billing.AddAsync(node, "loser", share: 0);
+        var (recovery, rebuild) = (Guid.NewGuid(), node.Node.Services.GetRequiredService<NameRebuild>());
+        var settings = node.Node.Services.GetRequiredService<LedgerSettings>();
+        await new LedgerExistence(settings, new LedgerId("lost")).ReachAsync(ExistenceStage.Active, Stop);
+
+        var failure = await Assert.ThrowsAsync<UnavailableException>(() => rebuild.RunAsync(recovery, Stop));
+        Assert.Contains("subscriber/lost", failure.Message, StringComparison.Ordinal);
+
+        (await CommandLine.RunAsync(node, "subscriber", "accept-loss", "lost", "--history", "none")).Succeeded();
+        var change = new SetNumber("4917120", FormerHolder: null);
+        await Client.Operator.Subscriber(SubscriberId.Parse("lost")).Access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), change, Stop);
+        await rebuild.RunAsync(recovery, Stop);
+
+        Assert.Equal(["lost"], await HoldersAsync(billing, "4917120"));
     }
 
     [Fact]
