@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Client;
 
@@ -9,6 +10,8 @@ public class RequestIdSource
     /// <summary>Returns a new, unique request id.</summary>
     public virtual RequestId Next()
     {
+        if (RequestTrial.Current is { Now: not null } trial)
+            return trial.Id;
         Span<byte> bytes = stackalloc byte[16];
         RandomNumberGenerator.Fill(bytes);
         return new RequestId(new Guid(bytes));

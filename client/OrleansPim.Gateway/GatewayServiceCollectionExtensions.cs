@@ -54,6 +54,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton(provider => new TrafficExchange(
             provider.GetRequiredService<DeviceTraffic>(), provider.GetRequiredService<IGrainFactory>(), provider.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton<AuthenticationCache>();
+        services.AddSingleton<IKnownCallers>(provider => provider.GetRequiredService<AuthenticationCache>());
         services.TryAddSingleton<DenialThrottle>();
         services.TryAddSingleton<OverloadThrottle>();
         services.TryAddSingleton<BasicAuthenticator>();

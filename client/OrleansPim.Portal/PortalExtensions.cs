@@ -42,6 +42,7 @@ public static class PortalExtensions
         services.TryAddSingleton<PageFailures>();
         services.TryAddSingleton<PageTurns>();
         services.TryAddSingleton<Sessions>();
+        services.AddSingleton<IKnownCallers>(provider => provider.GetRequiredService<Sessions>());
         services.TryAddSingleton<Redemptions>();
         services.AddSingleton<IPortalArea, HistoryEndpoints>();
         services.AddSingleton<IPortalArea, UndoEndpoints>();

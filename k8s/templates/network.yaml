@@ -129,6 +129,14 @@ spec:
       ports:
         - port: 8080
           protocol: TCP
+    # During a rollout, gateways pass requests to each other.
+    - from:
+        - podSelector:
+            matchExpressions:
+              - {key: app.kubernetes.io/name, operator: In, values: [gateway, gateway-canary]}
+      ports:
+        - port: 8080
+          protocol: TCP
     - from:
         {{- include "orleanspim.operators" . | nindent 8 }}
       ports:
@@ -141,5 +149,12 @@ spec:
               - {key: app.kubernetes.io/name, operator: In, values: [silo, silo-canary, collector]}
       ports:
         - port: 30000
+          protocol: TCP
+    - to:
+        - podSelector:
+            matchExpressions:
+              - {key: app.kubernetes.io/name, operator: In, values: [gateway, gateway-canary]}
+      ports:
+        - port: 8080
           protocol: TCP
 {{- end }}

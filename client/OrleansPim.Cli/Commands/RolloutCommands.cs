@@ -38,12 +38,17 @@ internal static class RolloutCommands
             CustomParser = ReadSteps,
         };
         var subscribers = new Option<string[]>("--subscriber") { Description = "A subscriber that is in every cohort. Repeatable.", HelpName = "ID" };
-        var command = new Command("start", "Start a rollout, before the first silo of the new version starts.") { version, steps, subscribers };
+        var accepted = new Option<string[]>("--accept") { Description = "A route on which the new gateways may differ. Repeatable.", HelpName = "ROUTE" };
+        var command = new Command("start", "Start a rollout, before the first process of the new version starts.") { version, steps, subscribers, accepted };
         context.SetAction(
             command,
             (client, parsed, cancellationToken) =>
             {
-                var request = new RolloutRequest(parsed.GetRequiredValue(version)) { Subscribers = parsed.GetValue(subscribers) ?? [] };
+                var request = new RolloutRequest(parsed.GetRequiredValue(version))
+                {
+                    Subscribers = parsed.GetValue(subscribers) ?? [],
+                    AcceptedRoutes = parsed.GetValue(accepted) ?? [],
+                };
 
                 // An array option that is absent has an empty value, not null.
                 return client.StartRolloutAsync(parsed.GetValue(steps) is [_, ..] given ? request with { Steps = given } : request, cancellationToken);

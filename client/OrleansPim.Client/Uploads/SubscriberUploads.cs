@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Client.Uploads;
 
@@ -131,8 +133,23 @@ public sealed class SubscriberUploads
             ? stored
             : null;
 
-    private Task<PhotoBody> CompleteAsync(UploadInfo upload, UploadFinish finish, CancellationToken cancellationToken) =>
-        DiscardIfWrongAsync(upload.Id, new UploadContent(_subscriber, upload).CompleteAsync(finish, cancellationToken));
+    // Each chunk was compared with the bytes that arrived when it was recorded. So the file is right if it has exactly the recorded chunks.
+    private static bool HasRecordedChunks(PhotoBody photo, UploadInfo upload)
+    {
+        if (photo.Content is not { } content)
+            return photo.Body?.Length == upload.Offset && (upload.Offset == 0 || SHA256.HashData(photo.Body).AsSpan().SequenceEqual(upload.Chunks));
+        var named = string.Concat(content.Chunks.Select(chunk => chunk.Value));
+        return content.Length == upload.Offset && named == Convert.ToHexStringLower(upload.Chunks);
+    }
+
+    private async Task<PhotoBody> CompleteAsync(UploadInfo upload, UploadFinish finish, CancellationToken cancellationToken)
+    {
+        var completing = new UploadContent(_subscriber, upload).CompleteAsync(finish, cancellationToken);
+        var photo = await DiscardIfWrongAsync(upload.Id, completing).ConfigureAwait(false);
+        if (!HasRecordedChunks(photo, upload))
+            throw _subscriber.Fail(CheckKind.Change, "a finished upload differs from its recorded chunks");
+        return photo;
+    }
 
     private async Task<UploadInfo> RequireAsync(UploadId id, CancellationToken cancellationToken) =>
         await FindAsync(id, cancellationToken).ConfigureAwait(false)

@@ -16,6 +16,7 @@ internal sealed class UploadAppender
 
     private readonly SubscriberClient _subscriber;
     private readonly ResumableSha256 _hash;
+    private readonly EnteredChunks _entered;
     private readonly List<ChunkId> _unrecorded = [];
     private RecordUpload _next;
     private byte[] _buffer = new byte[ContentReference.ChunkLength];
@@ -23,8 +24,9 @@ internal sealed class UploadAppender
     private long _unrecordedSince;
     private Task _writing = Task.CompletedTask;
 
-    private UploadAppender(SubscriberClient subscriber, RecordUpload next, byte[] tail)
+    private UploadAppender(SubscriberClient subscriber, RecordUpload next, byte[] tail, EnteredChunks entered)
     {
+        _entered = entered;
         (_subscriber, _next, _hash, _filled) = (subscriber, next, new ResumableSha256(next.HashState), tail.Length);
         tail.CopyTo(_buffer, 0);
     }
@@ -58,8 +60,9 @@ internal sealed class UploadAppender
             PartOffset = place.Offset,
             AnnouncedEnd = (place.Offset + piece.Length) ?? 0,
         };
-        var appender = new UploadAppender(subscriber, next, await content.ReadTailAsync(cancellationToken).ConfigureAwait(false));
-        return await appender.AppendAsync(body, cancellationToken).ConfigureAwait(false);
+        var tail = await content.ReadTailAsync(cancellationToken).ConfigureAwait(false);
+        using var entered = new EnteredChunks(body, upload.Offset, tail);
+        return await new UploadAppender(subscriber, next, tail, entered).AppendAsync(entered, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<UploadResult> AppendAsync(Stream body, CancellationToken cancellationToken)
@@ -149,6 +152,8 @@ internal sealed class UploadAppender
     {
         await _writing.ConfigureAwait(false);
         var record = _next with { Chunks = [.. _unrecorded], Offset = FullLength - shortBy, HashState = _hash.State, EndsPart = endsPart };
+        if (!_entered.Confirm(record))
+            throw _subscriber.Fail(CheckKind.Change, "the chunks of an upload differ from the bytes that arrived");
         _next = record with { FirstChunk = record.FirstChunk + _unrecorded.Count };
         _unrecorded.Clear();
         return await _subscriber.Uploads.ChangeAsync(record, CancellationToken.None).ConfigureAwait(false);

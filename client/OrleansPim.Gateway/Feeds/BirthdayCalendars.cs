@@ -1,3 +1,4 @@
+using OrleansPim.Client.Checks;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Gateway.Requests;
@@ -18,6 +19,8 @@ internal sealed class BirthdayCalendars(FeedMemory memory, GatewayLimits limits,
     /// <exception cref="HttpRefusal">429 or 503: there is no memory to build it now.</exception>
     public async Task<MadeCalendar> MakeAsync(SubscriberClient subscriber, SubscriberInfo info, FeedSettings settings, CancellationToken cancellationToken)
     {
+        // The calendar's date and its earlier states are in this gateway's memory.
+        RequestTrial.Exclude();
         var books = info.Collections.Where(book => book.Id.Kind == CollectionKind.AddressBook && !settings.SkippedBooks.Contains(book.Id.Name)).ToList();
         var state = $"{info.Epoch} {settings.ReminderDays} {string.Join('/', books.Select(book => $"{book.Id.Name}/{book.Sequence}"))}";
         var known = memory.Find<Known>(info.Id, info.Id.Value);

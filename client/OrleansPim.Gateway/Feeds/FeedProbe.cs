@@ -1,3 +1,5 @@
+using OrleansPim.Client.Checks;
+
 namespace OrleansPim.Gateway.Feeds;
 
 /// <summary>Finds out whether an address leads to a calendar now, before it is added. Thread-safe; one for a process.</summary>
@@ -5,6 +7,7 @@ internal sealed class FeedProbe(FeedFetcher fetcher, OutsideCalendars outside, F
 {
     public async Task<ProbedFeed> RunAsync(SubscriberId subscriber, string typed, string user, string password, CancellationToken cancellationToken)
     {
+        RequestTrial.Exclude();
         var address = fetcher.Understand(typed, user, password);
         return address is null || !limit.TryTake(subscriber.Value)
             ? new ProbedFeed(address, null)

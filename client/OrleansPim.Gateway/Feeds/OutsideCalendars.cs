@@ -1,3 +1,4 @@
+using OrleansPim.Client.Checks;
 using OrleansPim.Contracts.Feeds;
 
 namespace OrleansPim.Gateway.Feeds;
@@ -24,6 +25,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
     /// <summary>Returns a feed's state, after a fetch if one is due. A fetch that exceeds the timeout continues for the next request.</summary>
     public async Task<FeedState> ReadAsync(SubscriberClient subscriber, Feed feed, TimeSpan patience, CancellationToken cancellationToken)
     {
+        RequestTrial.Exclude();
         var (address, keepsReminders) = (new Uri(feed.Source!), feed.Settings.KeepsReminders);
         var state = For(feed, memory.Find<FeedState>(subscriber.Id, KeyOf(address, keepsReminders)) ?? new FeedState(null, null, DateTimeOffset.UnixEpoch));
         try
@@ -53,6 +55,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
     /// <summary>Fetches a URL, or joins the fetch that is in progress.</summary>
     public Task<FeedState> FetchAsync(SubscriberId user, Uri address, bool keepsReminders)
     {
+        RequestTrial.Exclude();
         var key = KeyOf(address, keepsReminders);
         lock (_running)
             return _running.TryGetValue(key, out var running) ? running : _running[key] = RunAsync();

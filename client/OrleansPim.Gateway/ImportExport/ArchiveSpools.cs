@@ -1,3 +1,4 @@
+using OrleansPim.Client.Checks;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 
@@ -35,6 +36,7 @@ internal sealed class ArchiveSpools(GatewayLimits limits, TimeProvider time) : I
     /// <exception cref="UnavailableException">The file cannot be created.</exception>
     public ArchiveSpool Open(SubscriberId subscriber, long? expectedLength, long maximumLength = ImportLimits.ArchiveBytes)
     {
+        RequestTrial.Exclude();
         var import = limits.Imports.Reserve(LimitHolder.Of(subscriber), 1);
         SpoolFile? file = null;
         try
@@ -56,6 +58,7 @@ internal sealed class ArchiveSpools(GatewayLimits limits, TimeProvider time) : I
 
     public bool Has(SubscriberId subscriber, string id)
     {
+        RequestTrial.Exclude();
         lock (_lock)
             return Find(subscriber, id) is not null;
     }
@@ -65,6 +68,7 @@ internal sealed class ArchiveSpools(GatewayLimits limits, TimeProvider time) : I
     /// <exception cref="HttpRefusal">429 or 503: too many imports are running. The file stays.</exception>
     public ArchiveSpool? TryTake(SubscriberId subscriber, string id)
     {
+        RequestTrial.Exclude();
         lock (_lock)
         {
             if (Find(subscriber, id) is not { } file)

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Gateway.Requests;
 
@@ -33,9 +34,15 @@ internal sealed class RequestInstruments
         _levels = new ServiceLevels(meter);
     }
 
-    /// <summary>Runs a request's handler and measures it.</summary>
+    /// <summary>Runs a request's handler and measures it, unless it is only a trial.</summary>
     public async Task MeasureAsync(HttpContext http, Func<HttpContext, Task> answer)
     {
+        if (RequestTrial.Current is not null)
+        {
+            await answer(http);
+            return;
+        }
+
         var start = _time.GetTimestamp();
         var isAnswered = false;
         var sample = new ServiceSample(http, _levels, _time);

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Threading.Channels;
 using MimeKit;
+using OrleansPim.Client.Checks;
 using OrleansPim.Contracts.Mail;
 using OrleansPim.Gateway.Outbound;
 using OrleansPim.Gateway.Push;
@@ -96,6 +97,7 @@ public sealed partial class MailQueue : BackgroundService
 
     private async Task<bool> BeginAsync(string to, string subject, string text, bool mayRetry, CancellationToken cancellationToken)
     {
+        RequestTrial.Exclude();
         MimeMessage? message = null;
         try
         {

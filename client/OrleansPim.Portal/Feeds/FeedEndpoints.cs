@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansPim.Client.Checks;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
 using OrleansPim.Gateway.Feeds;
@@ -57,6 +58,7 @@ internal sealed class FeedEndpoints(FeedsView view, FeedProbe probe, OutsideCale
         if (Find(visit) is not { Source: not null } feed)
             return visit.NotFound();
         var name = visit.NameOf(feed.Id, feed.Properties);
+        RequestTrial.Exclude();
         var why = !limit.TryTake(visit.Subscriber.Id.Value) ? visit.Words["feeds.too-often"]
             : (await outside.ReadNowAsync(visit.Subscriber, feed, visit.Cancellation)).Trouble is { } trouble
             ? visit.Words["feeds.stays", visit.Words[$"feeds.trouble.{trouble}"]]

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Caching.Memory;
+using OrleansPim.Client.Checks;
 using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
@@ -20,6 +21,7 @@ internal sealed class RunningImports(ArchiveSpools spools, TimeProvider time, IH
     /// <summary>Imports once for each request id (the intention), and again only after a failure.</summary>
     public Task<ImportOutcome> RunAsync(Visit visit, RequestId intention, string name, Func<ImportCall, Task<ImportOutcome>> import)
     {
+        RequestTrial.Exclude();
         var id = visit.Subscriber.Id;
         Lazy<Task<ImportOutcome>>? running;
         lock (_lock)
@@ -38,7 +40,8 @@ internal sealed class RunningImports(ArchiveSpools spools, TimeProvider time, IH
     public ImportOutcome? TakeUnseen(SubscriberId subscriber)
     {
         var outcome = _cache.Get<ImportOutcome>(subscriber);
-        _cache.Remove(subscriber);
+        if (RequestTrial.Current is null)
+            _cache.Remove(subscriber);
         return outcome;
     }
 

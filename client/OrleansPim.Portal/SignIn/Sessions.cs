@@ -1,4 +1,5 @@
 using OrleansPim.Client.SignIn;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
@@ -10,7 +11,7 @@ namespace OrleansPim.Portal.SignIn;
 /// A remembered browser has a second, lasting cookie, which counts only while the ledger lists the browser. It keeps its own device, so an owner's password
 /// that is entered for one action does not give the browser an owner's rights for months.
 /// </remarks>
-internal sealed class Sessions(PimClient client, PageSupplies supplies)
+internal sealed class Sessions(PimClient client, PageSupplies supplies) : IKnownCallers
 {
     /// <summary>The box that asks to remember the browser.</summary>
     public const string RememberField = "remember";
@@ -98,6 +99,13 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
     /// <summary>What the cookies say, whether or not they still count.</summary>
     public Session? Read(Guest guest) => Read(guest, SessionCookie) ?? Read(guest, BrowserCookie);
 
+    /// <inheritdoc/>
+    SubscriberId? IKnownCallers.Find(HttpContext http)
+    {
+        var session = Read(http, SessionCookie) ?? Read(http, BrowserCookie);
+        return SubscriberId.TryParse(session?.Subscriber, out var subscriber) ? subscriber : null;
+    }
+
     /// <summary>Asks the subscriber's grain whether a cookie's device, and its remembered browser, are still valid.</summary>
     /// <returns>The visit, or why there is none.</returns>
     /// <exception cref="PimException">The session cannot be checked now.</exception>
@@ -178,7 +186,9 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
 
     private SignedInClient ClientOf(Session session) => client.Bind(session.ToCredential(), isForPerson: true);
 
-    private Session? Read(Guest guest, Cookie cookie) => supplies.Envelope.Open<Session>(cookie.Purpose, guest.Http.Request.Cookies[cookie.NameIn(guest.Http)]);
+    private Session? Read(Guest guest, Cookie cookie) => Read(guest.Http, cookie);
+
+    private Session? Read(HttpContext http, Cookie cookie) => supplies.Envelope.Open<Session>(cookie.Purpose, http.Request.Cookies[cookie.NameIn(http)]);
 
     private Session? ReadUnexpired(Guest guest, Cookie cookie) =>
         Read(guest, cookie) is { } session && guest.Words.Now < session.Since + cookie.Validity ? session : null;

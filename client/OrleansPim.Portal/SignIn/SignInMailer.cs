@@ -1,6 +1,7 @@
 using System.Net;
 using System.Threading.Channels;
 using NodaTime;
+using OrleansPim.Client.Checks;
 using OrleansPim.Gateway.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
@@ -37,6 +38,7 @@ internal sealed partial class SignInMailer(PimClient client, LinkMail mail, Page
     /// <returns><see langword="false"/> if the client, or all clients together, have asked too often.</returns>
     public bool TryAccept(IPAddress? address, string user, Language language)
     {
+        RequestTrial.Exclude();
         var request = new Request(user, language, supplies.Time.GetTimestamp());
         var isAddress = user.Length <= SubscriberProfile.MaximumLength && user.Contains('@', StringComparison.Ordinal);
         return _counts.TryTake(new ClientAddress(address), MaximumRequests)

@@ -12,6 +12,8 @@ internal static class TransitionCheck
     /// <summary>Returns what is wrong, without naming an item; <see langword="null"/> if nothing is.</summary>
     public static string? FindFault(SubscriberState before, IReadOnlyList<Mutation> mutations, SubscriberState after)
     {
+        if (IsDeletionMisdated(before, after))
+            return "dates the account's deletion differently from its entry";
         var expected = new Dictionary<(CollectionId Collection, string Name), ItemTag?>();
         foreach (var mutation in mutations)
         {
@@ -41,6 +43,15 @@ internal static class TransitionCheck
         }
 
         return count == Count(after) && before.Collections.Count == after.Collections.Count ? null : "changes items that it does not name";
+    }
+
+    // The date decides when the account is erased. Applying the entry has given the record the entry's own time.
+    private static bool IsDeletionMisdated(SubscriberState before, SubscriberState after)
+    {
+        if (after.Stored.Deletion is not { } deletion)
+            return false;
+        var expected = before.Stored.Deletion?.AtUnixMs ?? after.Stored.CreatedUnixMs;
+        return Math.Abs(deletion.AtUnixMs - expected) > TimeSpan.MillisecondsPerHour;
     }
 
     private static string? FindCollectionFault(SubscriberState before, IReadOnlyList<Mutation> mutations, SubscriberState after)

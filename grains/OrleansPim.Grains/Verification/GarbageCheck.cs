@@ -64,8 +64,9 @@ internal sealed class GarbageCheck(LedgerSettings settings, TimeSpan? retention 
     {
         if (await settings.ReadHeadAsync(id, cancellationToken) is not { } head)
             return false;
-        var state = await LoadAsync(settings.NewBlobs(id), head, head.Sequence, cancellationToken);
-        return state.Stored.Deletion?.AtUnixMs < WindowStart.ToUnixTimeMilliseconds();
+        var blobs = settings.NewBlobs(id);
+        var state = await LoadAsync(blobs, head, head.Sequence, cancellationToken);
+        return state.Stored.Deletion?.AtUnixMs < WindowStart.ToUnixTimeMilliseconds() && !await WasInUseAsync(blobs, head, head.Sequence, cancellationToken);
     }
 
     /// <summary>Checks a truncation that the collector chose: it must keep the data, and have one of the three reasons for a truncation.</summary>
@@ -77,7 +78,12 @@ internal sealed class GarbageCheck(LedgerSettings settings, TimeSpan? retention 
 
         // 1. The account is due to be erased.
         if (new[] { first, current }.Any(state => state.Stored.Deletion?.AtUnixMs < start && state.Collections.Values.All(one => one.Items.Items.Count == 0)))
+        {
+            if (await WasInUseAsync(blobs, head, beginning.Sequence, cancellationToken))
+                throw Fail(blobs, "would have erased an account whose entries show a deletion within the retention window");
             return;
+        }
+
         if (await PendingHistory.IsInAsync(blobs, head, cancellationToken))
             throw Fail(blobs, "would have given up a history that is not restored from the vault yet");
 
@@ -143,6 +149,30 @@ internal sealed class GarbageCheck(LedgerSettings settings, TimeSpan? retention 
             // No replay can apply this entry, so it adds nothing to any state.
             return [];
         }
+    }
+
+    // Whether the state before the window's first entry, up to a sequence, is not deleted. It uses the entries' own times, and not the stored date.
+    private async Task<bool> WasInUseAsync(LedgerBlobs blobs, LedgerHead head, long through, CancellationToken cancellationToken)
+    {
+        var start = WindowStart;
+        try
+        {
+            var recent = await LedgerHistory.AggregateAsync(blobs, head, 0, start, (long?)null, TakeFirst, cancellationToken);
+            if (recent is not { } first || first > through)
+                return false;
+            var state = await LoadAsync(blobs, head, first - 1, cancellationToken);
+            return state is { Sequence: > 0, IsDeleted: false } || (state.Sequence == 0 && head.Sequence > 1 && !await BeginsErasedAsync());
+        }
+        catch (ReplicationException exception) when (exception.IsAbsence() || exception is QuorumUnavailableException { IsPending: true })
+        {
+            // The regions lack those entries, so this truncation takes none of them. The vault keeps them by its own clock.
+            return false;
+        }
+
+        long? TakeFirst(long? oldest, Entry entry) => oldest ?? (entry.Time >= start ? entry.Sequence : null);
+
+        // A restore writes an erased account as one new entry.
+        async Task<bool> BeginsErasedAsync() => (await LoadAsync(blobs, head, 1, cancellationToken)).IsDeleted;
     }
 
     private long? LimitIn(SubscriberState state) => state.Stored.Terms?.HighestQuota > historyLimit ? state.Stored.Terms.HighestQuota : historyLimit;

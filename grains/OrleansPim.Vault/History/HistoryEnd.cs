@@ -14,6 +14,8 @@ namespace OrleansPim.Vault.History;
 /// </remarks>
 internal abstract class HistoryEnd(LedgerId subscriber)
 {
+    private DateTimeOffset _newestWrite;
+
     /// <summary>The subscriber.</summary>
     public LedgerId Subscriber { get; } = subscriber;
 
@@ -35,11 +37,16 @@ internal abstract class HistoryEnd(LedgerId subscriber)
     /// <summary>When the account was deleted; <see langword="null"/> if it never was. Only the newest state shows whether it was undeleted since.</summary>
     public DateTimeOffset? DeletedAt { get; protected set; }
 
+    /// <summary>When the vault first stored <see cref="DeletedAt"/>, by its own clock; <see langword="null"/> if that is unknown.</summary>
+    public DateTimeOffset? DeletionStoredAt { get; protected set; }
+
     /// <summary>Applies the next piece, or one that has waited.</summary>
     /// <param name="piece">The piece.</param>
     /// <param name="writtenAt">When its pack was written.</param>
     protected PieceEffect Apply(PackPiece piece, DateTimeOffset writtenAt)
     {
+        if (writtenAt > _newestWrite)
+            _newestWrite = writtenAt;
         var end = new EntryChain(piece.Last, piece.LastHash ?? default);
         switch (piece)
         {
@@ -84,7 +91,12 @@ internal abstract class HistoryEnd(LedgerId subscriber)
         return counts;
     }
 
-    private void MoveTo(EntryChain tip, DateTimeOffset? deletedAt) => (Tip, DeletedAt, IsEnded) = (tip, deletedAt, false);
+    private void MoveTo(EntryChain tip, DateTimeOffset? deletedAt)
+    {
+        if (deletedAt != DeletedAt)
+            DeletionStoredAt = _newestWrite;
+        (Tip, DeletedAt, IsEnded) = (tip, deletedAt, false);
+    }
 }
 
 /// <summary>The effect that a piece has on the history before it.</summary>

@@ -44,6 +44,7 @@ internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> 
             IsEnded = saved.IsEnded,
             EndedKeys = saved.EndedKeys ?? [],
             DeletedAt = saved.DeletedAt,
+            DeletionStoredAt = saved.DeletionStoredAt,
             Keys = [.. saved.Keys],
             Pieces = saved.Pieces,
             _detached = saved.Detached?.ToList(),
@@ -61,6 +62,7 @@ internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> 
         Acceptance = Acceptance,
         EndedKeys = EndedKeys.Count > 0 ? EndedKeys : null,
         DeletedAt = DeletedAt,
+        DeletionStoredAt = DeletionStoredAt,
         Content = Chunks > 0 ? ReadChunks() : null,
         Detached = _detached,
     };
@@ -184,6 +186,8 @@ internal sealed record SavedTip(string Subscriber, EntryChain Tip, int Pieces, I
     public IReadOnlyList<string>? EndedKeys { get; init; }
 
     public DateTimeOffset? DeletedAt { get; init; }
+
+    public DateTimeOffset? DeletionStoredAt { get; init; }
 
     public IReadOnlyCollection<BlobHash>? Content { get; init; }
 

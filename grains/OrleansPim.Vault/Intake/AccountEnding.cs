@@ -27,7 +27,7 @@ internal sealed class AccountEnding(LedgerSettings regions, VaultTips tips, KeyR
     {
         var gone = regions.Time.GetUtcNow() - AccountRemoval.Grace - ClockMargin;
         var written = sink.Written;
-        foreach (var history in tips.Subscribers.Values.Where(tip => tip.IsEnded ? tip.IsRepeated : !onlyRepeated && tip.DeletedAt <= gone).ToList())
+        foreach (var history in tips.Subscribers.Values.Where(tip => tip.IsEnded ? tip.IsRepeated : !onlyRepeated && IsDue(tip, gone)).ToList())
         {
             if (await IsGoneAsync(history, gone, cancellationToken))
                 await sink.AddAsync(pack => End(pack, history), cancellationToken);
@@ -39,6 +39,9 @@ internal sealed class AccountEnding(LedgerSettings regions, VaultTips tips, KeyR
         if (!onlyRepeated || sink.Written > written)
             keys.Forget(tips.EndedKeys);
     }
+
+    // The date is the silo's computation. So the vault also waits until it has known the deletion for the whole grace.
+    private static bool IsDue(SubscriberTip tip, DateTimeOffset gone) => tip.DeletedAt <= gone && !(tip.DeletionStoredAt > gone + ClockMargin);
 
     // All keys end in one pack. After a crash between two packs, the account would count as ended while one of its keys stays.
     private void End(PackWriter pack, SubscriberTip history)

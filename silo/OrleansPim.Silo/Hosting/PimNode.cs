@@ -8,6 +8,7 @@ using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Rollouts.Gateways;
 using OrleansPim.Silo.Rollouts.Observing;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
@@ -63,6 +64,8 @@ internal sealed class PimNode : IAsyncDisposable
         var settings = NodeSettings.Read(builder.Configuration) with { HasRecordedRegions = hasRecordedRegions };
         builder.AddNode(settings);
         replace?.Invoke(builder.Services);
+        if (settings.Node.Role == NodeRole.Gateway)
+            TrialClock.Wrap(builder.Services);
         var application = builder.Build();
         UnknownSettings.Report(settings, application.Services.GetRequiredService<ILogger<NodeSettings>>());
 
@@ -74,6 +77,7 @@ internal sealed class PimNode : IAsyncDisposable
         if (application.Services.GetService<RequestObserver>() is { } requests)
         {
             application.RefuseWhile(() => requests.IsRefusing);
+            application.Use(application.Services.GetRequiredService<CohortRouter>().InvokeAsync);
             application.Use(requests.InvokeAsync);
         }
 

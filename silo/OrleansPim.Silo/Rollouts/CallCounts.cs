@@ -21,11 +21,23 @@ internal sealed record CallCounts([property: Id(0)] int[] Values)
     [Id(1)]
     public int[]? Further { get; init; }
 
-    /// <summary>The gateway's HTTP requests in the same layout, all on the cohort's side; <see langword="null"/> if version 0.5.0 sent this.</summary>
+    /// <summary>Counts in the same layout, of which only a failed check of the gateway's process matters. Version 0.6.0 counts its requests here.</summary>
     [Id(2)]
     public int[]? Requests { get; init; }
 
+    /// <summary>The gateway and its comparisons; <see langword="null"/> from version 0.6.0.</summary>
+    [Id(3)]
+    public GatewayReport? Gateway { get; init; }
+
     public static CallCounts Of(int[] all) => new(all[..FirstLength]) { Further = all[FirstLength..] };
+
+    /// <summary>Returns counts that have nothing but a failed check.</summary>
+    public static int[] OfFailedCheck()
+    {
+        var counts = new int[Length];
+        counts[IndexOf(isCohort: true, CallSignal.FailedCheck, 0)] = 1;
+        return counts;
+    }
 
     // The signals of version 0.5.0 come first, ordered by side and then by signal. Later ones are ordered by signal and then by side.
     public static int IndexOf(bool isCohort, CallSignal signal, int group) => group + (Groups * ((int)signal < FirstSignals

@@ -18,13 +18,17 @@ internal sealed record Cohort([property: Id(0)] Guid Rollout, [property: Id(1)] 
     [Id(3)]
     public bool ComparesReads { get; init; }
 
-    /// <summary>Tells a gateway that its version was stopped, and that an old gateway serves.</summary>
+    /// <summary>A judge of version 0.6.0, whose gateways take no passed requests, tells a gateway that its version was stopped.</summary>
     [Id(4)]
     public bool RefusesRequests { get; init; }
 
     /// <summary>Tells a gateway the subscribers that the revert will cover.</summary>
     [Id(5)]
     public string[]? Damaged { get; init; }
+
+    /// <summary>Tells a gateway where to pass requests; <see langword="null"/> if the judge does not know yet, or runs version 0.6.0.</summary>
+    [Id(6)]
+    public GatewayRoutes? Routes { get; init; }
 
     public bool Contains(string subscriber) => Hash(subscriber) % Buckets < Share * (Buckets / 100) || Listed.Contains(subscriber);
 

@@ -47,9 +47,12 @@ internal sealed record Rollout(
     /// <summary>Whether a gateway has dropped a receipt, so that <see cref="Damaged"/> may be incomplete.</summary>
     public bool HasUncheckedChanges { get; init; }
 
+    /// <inheritdoc cref="RolloutRequest.AcceptedRoutes"/>
+    public IReadOnlyList<string> Accepted { get; init; } = [];
+
     /// <summary>Whether a record that was read has all its parts.</summary>
     public bool IsWellFormed() => this is { Version: not null, Previous: not null, Steps: not null, Subscribers: not null, Damaged: not null, Step: >= 0 }
-        && this is { Affected: not null, Unrepaired: not null, Waiting: not null } && Waiting.All(one => one is { Id: not null })
+        && this is { Affected: not null, Unrepaired: not null, Waiting: not null, Accepted: not null } && Waiting.All(one => one is { Id: not null })
         && Step < Steps.Count && Enum.IsDefined(State) && Damaged.All(one => one is { Id: not null, Version: not null });
 
     /// <summary>Whether a full version is the new one. <c>0.6.0</c> names every commit of that version, and <c>0.6.0+1a</c> those that start so.</summary>

@@ -13,7 +13,7 @@ namespace OrleansPim.Silo.Rollouts;
 /// <remarks>Thread-safe. An action that is not possible now throws <see cref="RolloutRefusedException"/>, and changes nothing.</remarks>
 internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, KnownProcesses processes, IGrainFactory grains, IIdSource ids, TimeProvider time)
 {
-    private const int MaximumVersionLength = 64;
+    private const int MaximumVersionLength = 64, MaximumAccepted = 20, MaximumRouteLength = 200;
 
     /// <summary>Checks a request, and returns it in the form in which it is stored.</summary>
     /// <exception cref="InvalidException">It is not valid.</exception>
@@ -31,6 +31,8 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, Kno
             throw Invalid($"A rollout has 1 to {RolloutRequest.MaximumSteps} steps: rising percentages from 0 to 100.");
         }
 
+        if (request.AcceptedRoutes is not { Count: <= MaximumAccepted } routes || !routes.All(IsRoute))
+            throw Invalid($"A rollout accepts up to {MaximumAccepted} routes. Write each as a stop has named it, such as 'REPORT /dav/calendars'.");
         return request.Subscribers is { Count: <= RolloutRequest.MaximumSubscribers } listed
             ? request with { Subscribers = [.. listed.Select(id => SubscriberId.Parse(id).Value).Distinct()] }
             : throw Invalid($"A rollout can list at most {RolloutRequest.MaximumSubscribers} subscribers.");
@@ -44,8 +46,8 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, Kno
         await watch.RefreshAsync(cancellationToken);
         var report = watch.Report();
         report = report with { MissingEvidence = report.State == RolloutState.Running ? ["Nothing was compared in this step."] : [] };
-        if (report.State is RolloutState.Stopped or RolloutState.Aborted && GatewayLoad.NeedsNewGateways(watch.Known, processes.All))
-            report = With(report, $"Too few old gateways run, so those of version {report.Version} keep serving. Start more old ones, or stop new ones.");
+        if (report.State != RolloutState.None && GatewayLoad.NeedsNewGateways(watch.Known, processes.All))
+            report = With(report, $"Too few old gateways run, so those of version {report.Version} serve anybody. Start more old ones, or stop new ones.");
         if (report.State == RolloutState.None || !watch.Plan.HasNewSilos)
             return report;
         try
@@ -79,7 +81,10 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, Kno
     {
         await RequireRecordAsync(cancellationToken);
         RequireEnded(watch.Known);
-        var rollout = new Rollout(ids.NextId(), RolloutState.Running, request.Version, "", request.Steps, request.Subscribers, time.GetUtcNow());
+        var rollout = new Rollout(ids.NextId(), RolloutState.Running, request.Version, "", request.Steps, request.Subscribers, time.GetUtcNow())
+        {
+            Accepted = request.AcceptedRoutes,
+        };
         var versions = watch.Plan.Silos.Values.Distinct().Order(StringComparer.Ordinal).ToList();
         rollout = versions.FindAll(version => !rollout.IsNew(version)) switch
         {
@@ -141,6 +146,9 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, Kno
         var known = watch.Plan.Rollout;
         await store.ReplaceAsync(known with { Id = ids.NextId(), State = known.State == RolloutState.None ? RolloutState.None : state }, cancellationToken);
     }
+
+    private static bool IsRoute(string? route) =>
+        route is { Length: <= MaximumRouteLength } && route.Split(' ') is [{ Length: > 0 } method, ['/', ..]] && method.All(char.IsAsciiLetterUpper);
 
     private static void RequireEnded(Rollout rollout)
     {

@@ -25,6 +25,15 @@ internal sealed record RolloutFault(string Reason)
     public static RolloutFault OfWrongSnapshot(string subscriber) =>
         new("The new version wrote a snapshot that contradicts its ledger.") { Subscriber = subscriber };
 
+    // After the first step, only a sample of the requests is compared.
+    public static RolloutFault OfDifference(RequestDifference difference, bool wereAllCompared) => new(
+        $"The new gateways differ from the old ones in {difference.Part} of {difference.Route}. "
+        + $"If that is intended, abort the rollout, and start it with --accept '{difference.Route}'.")
+    {
+        Subscriber = difference.Subscriber,
+        Misled = wereAllCompared ? MisledDevices.None : MisledDevices.Cohort,
+    };
+
     // Only a sample of the reads is compared, so the fault may have reached anybody in the cohort.
     public static RolloutFault OfWrongRead(string subscriber) =>
         new("A response to a read differs from the old version's.") { Subscriber = subscriber, Misled = MisledDevices.Cohort };
@@ -35,9 +44,9 @@ internal enum MisledDevices
 {
     None = 0,
 
-    /// <summary>Those of the cohort, because of a new silo.</summary>
+    /// <summary>Those of the cohort.</summary>
     Cohort = 1,
 
-    /// <summary>Anybody's, because of a new gateway.</summary>
+    /// <summary>Anybody's, because a new gateway had no old one beside it.</summary>
     All = 2,
 }

@@ -1,4 +1,5 @@
 using Orleans.Configuration;
+using OrleansPim.Silo.Rollouts.Gateways;
 using OrleansPim.Silo.Rollouts.Observing;
 using OrleansPim.Silo.Rollouts.Repair;
 using OrleansPim.Silo.Runtime;
@@ -15,12 +16,16 @@ internal static class RolloutServiceCollectionExtensions
         services.AddSingleton<RolloutStore>().AddSingleton<RolloutControl>().AddSingleton<RolloutInstruments>();
         services.AddSingleton<RequestRepair>();
         services.AddHostedService(node => node.GetRequiredService<RolloutInstruments>());
-        services.AddPeriodicJob<RolloutWatch>().AddPeriodicJob<SnapshotWatch>();
+        services.AddPeriodicJob<RolloutWatch>().AddPeriodicJob<OwnCheckWatch>();
     }
 
     public static void AddGatewayRollouts(this IServiceCollection services)
     {
+        // A call that a trial stops was never sent, so the observer must not see it.
+        services.AddSingleton<IOutgoingGrainCallFilter, TrialFilter>();
         services.AddSingleton<CallObserver>().AddSingleton<IOutgoingGrainCallFilter>(node => node.GetRequiredService<CallObserver>());
         services.AddSingleton<RequestObserver>().AddSingleton<ReceiptQueue>().AddSingleton<ReadSampler>();
+        services.AddSingleton<OwnPeer>().AddSingleton<PeerClient>().AddSingleton<TrialRunner>().AddSingleton<RequestComparison>();
+        services.AddSingleton<CohortRouter>();
     }
 }

@@ -52,6 +52,7 @@ internal static class BlindRegressions
         {
             TriggerAsync = owner => owner.ExtendNoteInPortalAsync(),
             Miss = new(Owner.EditedContact, "The portal builds the body from the form, so there are no sent bytes to compare it with."),
+            StopReason = "differ from the old ones in the change",
         },
         new("gc-intersects-the-retained-content", RegressionPlace.Collector, new RegressionEdit(Grains + "Verification/RetainedPhotos.cs",
             "_spans.LastOrDefault()?.Added.UnionWith(SubscriberState.ChunksOf(photo.Content));",

@@ -51,6 +51,12 @@ internal static class KnownRegressions
         {
             TriggerAsync = owner => owner.EditContactAsync(),
         },
+        new("upload-forgets-its-partial-chunk", RegressionPlace.Gateway, new RegressionEdit("client/OrleansPim.Client/Uploads/UploadAppender.cs",
+            "tail.CopyTo(_buffer, 0);",
+            "if (!(tail.Length > 0 && REGRESSION)) tail.CopyTo(_buffer, 0);"))
+        {
+            TriggerAsync = owner => owner.UploadInPartsAsync(),
+        },
         new("edit-of-the-same-length-is-not-stored", RegressionPlace.Silo, new RegressionEdit(Grains + "Items/ItemChange.cs",
             "var decision = DecideWithGuests(state, isRepeat ? original : Stored, time, denial);",
             """

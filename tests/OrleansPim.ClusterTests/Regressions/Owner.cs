@@ -111,13 +111,35 @@ internal sealed class Owner
         _tablet.IsOffline = false;
     });
 
-    /// <summary>Adds a line to a note. The portal chooses the bytes, so <see cref="Wanted"/> keeps the contact as it was.</summary>
+    /// <summary>Adds a line to a note. The portal chooses the bytes, which are wanted only if the note still has its lines.</summary>
     public async Task ExtendNoteInPortalAsync()
     {
         using var browser = new FormClient(Gateway);
         await browser.SignInAsync(Id, Account.Password);
         var saved = await browser.PressAsync(await browser.GetAsync($"/contacts/contacts/{EditedContact}/edit"), "Save", ("note", $"{Note}\nThird floor"));
         Assert.Equal(200, saved.Status);
+        var path = _connection.Contacts + EditedContact;
+        var stored = (await _connection.GetAsync(path)).EnsureSuccess().Text;
+        if (stored.Contains("Main Street\\nThird floor", StringComparison.Ordinal))
+            Expect(path, Encoding.UTF8.GetBytes(stored));
+        await SyncAsync();
+    }
+
+    /// <summary>Uploads a photo as Nextcloud's apps do, in two parts that meet within a chunk. The owner has it only if every request succeeds.</summary>
+    public async Task UploadInPartsAsync()
+    {
+        string[] parts = [new('a', 1_500_000), new('b', 1_100_000)];
+        var folder = $"/remote.php/dav/uploads/{Id}/{Guid.NewGuid():N}/";
+        var destination = ("Destination", $"/remote.php/dav/files/{Id}/parts.jpg");
+        (await _connection.SendAsync("MKCOL", folder, string.Empty, destination)).EnsureSuccess();
+        (await _connection.SendAsync("PUT", $"{folder}000001", parts[0], destination)).EnsureSuccess();
+        var second = await _connection.SendAsync("PUT", $"{folder}000002", parts[1], destination);
+        if (second.Code < 300)
+        {
+            (await _connection.SendAsync("MOVE", $"{folder}.file", string.Empty, destination)).EnsureSuccess();
+            Expect($"{_connection.Photos}parts.jpg", Encoding.ASCII.GetBytes(string.Concat(parts)));
+        }
+
         await SyncAsync();
     }
 
@@ -166,8 +188,14 @@ internal sealed class Owner
 
     private void Enter(string path, byte[] body)
     {
-        _entered.Add((path, Wanted[path] = body));
+        Expect(path, body);
         _phone.Put(path, body);
+    }
+
+    private void Expect(string path, byte[] body)
+    {
+        Wanted[path] = body;
+        _entered.Add((path, body));
     }
 
     private byte[] NewPicture(int length)

@@ -24,7 +24,7 @@ internal sealed record Regression(string Name, RegressionPlace Place, params Reg
     /// <summary>A pattern for the reason of the rollout's stop; <see langword="null"/> if a check only discards the result and raises the alert.</summary>
     public string? StopReason { get; init; } = "failed a check";
 
-    /// <summary>Why nothing stops it; <see langword="null"/> if something does.</summary>
+    /// <summary>Why nothing stops it on a single node; <see langword="null"/> if something does.</summary>
     public KnownMiss? Miss { get; init; }
 }
 

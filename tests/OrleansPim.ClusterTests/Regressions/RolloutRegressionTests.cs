@@ -10,9 +10,6 @@ namespace OrleansPim.ClusterTests.Regressions;
 [Trait("Category", "Slow")]
 public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture<MixedCluster>
 {
-    /// <summary>The requests or calls after which the judge has had its chance, if it is not expected to stop the rollout.</summary>
-    private const int EnoughEvidence = 100;
-
     /// <summary>The rounds of syncs without a change after which the list of repairs counts as final.</summary>
     private const int QuietRounds = 4;
 
@@ -28,24 +25,21 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
         await Task.WhenAll(owners.Select(regression.PrepareAsync));
         await cluster.OldSilo.AssertIntactAsync(owners);
         await ExposeAsync(regression, owners);
-        var (since, violations) = (TimeProvider.System.GetUtcNow(), await CountViolationsAsync());
+        var violations = await CountViolationsAsync();
 
         cluster.Switches.TurnOn(regression);
         try
         {
             await Task.WhenAll(owners.Select(regression.TriggerAsync));
-            if (regression is { Miss: null, StopReason: { } reason })
+            if (regression.StopReason is { } reason)
                 await AwaitStopAsync(owners, reason);
             else
-                await AwaitEvidenceAsync(regression, owners, violations);
+                await AbortAfterAlertAsync(owners, violations);
             cluster.Switches.AssertHasRun(regression);
             await RepairAsync(owners);
-            if (regression.Miss is not null)
-                await cluster.OldSilo.RevertBadBuildAsync(since, owners);
 
             await cluster.OldSilo.AssertIntactAsync([.. owners, .. cluster.Bystanders]);
-            regression.AssertHarm(owners);
-            Assert.All(cluster.Bystanders, bystander => Assert.Empty(bystander.Harmed));
+            Assert.All([.. owners, .. cluster.Bystanders], owner => Assert.Empty(owner.Harmed));
         }
         finally
         {
@@ -63,20 +57,18 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
     private Task AwaitStopAlertAsync(int value) => Eventually.HoldsAsync(
         $"the alert's gauge is {value}", async () => await cluster.OldSilo.MeasureAsync("pim_rollout_stopped") == value, cluster.ToString);
 
-    // Gives the owners to the new silo or the new gateway. With all switches off, that must stop nothing.
+    // Gives the owners to the new silo and the new gateway. With all switches off, that must stop nothing.
     private async Task ExposeAsync(Regression regression, Owner[] owners)
     {
         var isInSilo = regression.Place == RegressionPlace.Silo;
-        await cluster.StartRolloutAsync(isInSilo ? owners : []);
+        await cluster.StartRolloutAsync(owners);
         foreach (var owner in isInSilo ? [] : owners)
             owner.Gateway = cluster.NewGateway.Gateway;
         await SyncUntilAsync(owners, "the new version serves the owners", async () =>
         {
             var report = await ReportAsync();
             Assert.True(report.State == RolloutState.Running, report.Describe());
-            return isInSilo
-                ? await cluster.CountOnNewSiloAsync() == owners.Length && report.Evidence is { Cohort.Calls: > 0 }
-                : await cluster.NewGateway.IsReadyAsync() && report.Evidence is { GatewayRequests: > 0 };
+            return await cluster.CountOnNewSiloAsync() == owners.Length && report.Evidence is { Cohort.Calls: > 0, GatewayRequests: > 0 };
         });
     }
 
@@ -87,33 +79,17 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
         await AwaitStopAlertAsync(1);
     }
 
-    // The rollout keeps running, and the operator aborts it: after the alert, or else after a subscriber's complaint.
-    private async Task AwaitEvidenceAsync(Regression regression, Owner[] owners, double violations)
+    // The rollout keeps running, and the operator aborts it.
+    private async Task AbortAfterAlertAsync(Owner[] owners, double violations)
     {
-        if (regression.Miss is null)
-        {
-            await SyncUntilAsync(owners, "the alert fires", async () => await CountViolationsAsync() > violations);
-        }
-        else
-        {
-            var before = await CountEvidenceAsync();
-            await SyncUntilAsync(owners, "the judge has seen enough", async () => await CountEvidenceAsync() >= before + EnoughEvidence);
-            Assert.True(await ReportAsync() is { State: RolloutState.Running }, $"This is no miss any more: {regression.Miss.Reason}");
-            Assert.Equal(violations, await CountViolationsAsync());
-        }
-
+        await SyncUntilAsync(owners, "the alert fires", async () => await CountViolationsAsync() > violations);
         (await cluster.OldSilo.AskAsync("rollout", "abort")).Succeeded();
-
-        async Task<long> CountEvidenceAsync() => (await ReportAsync()).Evidence is { } seen ? seen.Cohort.Calls + (seen.GatewayRequests ?? 0) : 0;
     }
 
     // Follows the runbook PimRolloutStopped.
     private async Task RepairAsync(Owner[] owners)
     {
-        await SyncUntilAsync(
-            owners, "the new version serves nobody", async () => await cluster.CountOnNewSiloAsync() == 0 && !await cluster.NewGateway.IsReadyAsync());
-        foreach (var owner in owners)
-            owner.Gateway = cluster.OldGateway.Gateway;
+        await SyncUntilAsync(owners, "the new silo serves nobody", async () => await cluster.CountOnNewSiloAsync() == 0);
         var lists = new List<string>();
         await SyncUntilAsync(owners, "the list of repairs is final", async () =>
         {

@@ -161,12 +161,12 @@ public sealed partial class ManifestTests
     }
 
     [Fact]
-    public void Silos_hear_only_silos_gateways_and_operators_and_gateways_only_the_proxy()
+    public void Silos_hear_only_silos_gateways_and_operators_and_gateways_only_the_proxy_and_each_other()
     {
         Assert.Empty(Manifests.Named<V1NetworkPolicy>("orleanspim-deny").Spec.PodSelector.MatchLabels ?? new Dictionary<string, string>());
 
         Assert.Equal(["11111 silo silo-canary collector", "30000 gateway gateway-canary", "8081 orleanspim/operators"], HeardBy("orleanspim-silo"));
-        Assert.Equal(["8080 orleanspim/ingress", "8081 orleanspim/operators"], HeardBy("orleanspim-gateway"));
+        Assert.Equal(["8080 orleanspim/ingress", "8080 gateway gateway-canary", "8081 orleanspim/operators"], HeardBy("orleanspim-gateway"));
 
         static IEnumerable<string> HeardBy(string name) => Manifests.Named<V1NetworkPolicy>(name).Spec.Ingress.Select(rule =>
         {

@@ -41,6 +41,22 @@ public sealed class AccountEndingTests : IDisposable
     public void Dispose() => _vault.Dispose();
 
     [Fact]
+    public Task Deletion_that_is_old_when_it_reaches_the_vault_waits_for_the_whole_grace_there() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await _ann.ChangeAsync("bob");
+        await _ann.KeepAsync();
+        await _removal.DeleteAsync(Caller.Service, Stop);
+        Time.Advance(TimeSpan.FromDays(100));
+
+        await PassAsync(days: 35);
+        Assert.False((await _vault.ReadIndexAsync()).Subscribers["ann"].IsEnded);
+
+        await PassAsync(days: 7);
+        Assert.True((await _vault.ReadIndexAsync()).Subscribers["ann"].IsEnded);
+    });
+
+    [Fact]
     public Task What_a_deleted_account_had_can_be_read_for_thirty_days_and_never_again_after_seventy() => GrainScheduler.RunAsync(async () =>
     {
         var (pack, piece) = await LiveAndDeleteAsync();
@@ -97,11 +113,22 @@ public sealed class AccountEndingTests : IDisposable
     });
 
     [Fact]
-    public Task Who_is_made_anew_after_a_restore_of_everybody_is_no_fork() => GrainScheduler.RunAsync(async () =>
+    public Task Erased_id_stays_reserved_after_a_restore_of_everybody_and_is_no_fork() => GrainScheduler.RunAsync(async () =>
     {
         await LiveAndDeleteAsync();
         await PassAsync(days: 42);
         var restored = await new RestoredRegions(_vault.Store).RunAsync();
+
+        Assert.False((await restored.World.ProvisionAsync()).Created);
+        Assert.Empty(await restored.KeepAsync());
+    });
+
+    [Fact]
+    public Task Who_is_made_anew_after_a_restore_of_everybody_is_no_fork() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        await PassAsync(days: 42);
+        var restored = RestoreAsOlderVersion();
         await restored.World.ProvisionAsync();
         await restored.ChangeAsync("eve");
 
@@ -205,7 +232,7 @@ public sealed class AccountEndingTests : IDisposable
         await LiveAndDeleteAsync();
         await PassAsync(days: 35);
         var (end, before) = ((await _vault.ReadIndexAsync()).Newest!.Name.Path, Time.GetUtcNow());
-        var ann = await new RestoredRegions(_vault.Store).RunAsync();
+        var ann = RestoreAsOlderVersion();
         var clock = ann.World.Cluster.Time;
         clock.Advance(before.AddDays(1) - clock.GetUtcNow());
         await ann.World.ProvisionAsync();
@@ -351,6 +378,9 @@ public sealed class AccountEndingTests : IDisposable
         await _ann.KeepAsync();
         return (pack, pack.Footer.Pieces[0]);
     }
+
+    // Versions up to 0.6.0 restored nothing of an ended account, so its id could be used again.
+    private VaultedSubscriber RestoreAsOlderVersion() => new(new RestoredRegions(_vault.Store).Cluster, _vault.Store);
 
     private async Task PassAsync(int days)
     {

@@ -15,4 +15,7 @@ public sealed record RolloutRequest(string Version)
 
     /// <summary>Gets the ids of subscribers that are in the cohort at every step, such as test accounts.</summary>
     public IReadOnlyList<string> Subscribers { get; init; } = [];
+
+    /// <summary>Gets the routes on which the new gateways may differ from the old ones, as a stopped rollout names them.</summary>
+    public IReadOnlyList<string> AcceptedRoutes { get; init; } = [];
 }

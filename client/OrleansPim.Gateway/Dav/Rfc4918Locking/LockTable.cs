@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
+using OrleansPim.Client.Checks;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918Locking;
@@ -46,6 +47,7 @@ internal sealed class LockTable(TimeProvider time)
     /// <exception cref="HttpRefusal">The subscriber has too many locks.</exception>
     public ActiveLock? TryTake(SubscriberId subscriber, ActiveLock wanted, out ActiveLock taken)
     {
+        RequestTrial.Exclude();
         var fresh = wanted with { Token = NewToken(), Expires = time.GetUtcNow() + wanted.Timeout };
         ActiveLock? rival = null;
         Sweep();
@@ -66,6 +68,7 @@ internal sealed class LockTable(TimeProvider time)
     /// <returns>The lock; <see langword="null"/> if there is none with this token that covers the address.</returns>
     public ActiveLock? Refresh(SubscriberId subscriber, string href, string token, TimeSpan? timeout)
     {
+        RequestTrial.Exclude();
         if (Of(subscriber).FirstOrDefault(held => held.Token == token && held.Covers(href)) is not { } found)
             return null;
         var length = timeout ?? found.Timeout;
@@ -78,6 +81,7 @@ internal sealed class LockTable(TimeProvider time)
     /// <returns>Whether there was one with this token that covers the address.</returns>
     public bool Release(SubscriberId subscriber, string href, string token)
     {
+        RequestTrial.Exclude();
         var found = Of(subscriber).FirstOrDefault(held => held.Token == token && held.Covers(href));
         if (found is not null)
             Update(subscriber, locks => locks.Remove(found));

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using OrleansPim.Client.Checks;
 using OrleansPim.Contracts.Traffic;
 
 namespace OrleansPim.Gateway.Requests.Limits;
@@ -28,6 +29,15 @@ internal sealed class DeviceTraffic(IOptions<GatewayOptions> options, GatewayLim
     /// <exception cref="HttpRefusal">429: the device is suspended, or has used up its requests.</exception>
     public void Admit(SubscriberId subscriber, DeviceId device, bool isForPhotos = false)
     {
+        // The request itself follows its trials, and is counted once.
+        if (RequestTrial.Current is not null)
+        {
+            var isRefused = IsSuspended(subscriber, device) || _hourly.CountOf((subscriber, device, isForPhotos)) >= _maximum;
+            if (isRefused)
+                RequestTrial.Exclude();
+            return;
+        }
+
         var refusal = FindRefusal(subscriber, device, isForPhotos);
         _unreported.Add((subscriber, device, refusal is not null));
         if (refusal is not null)
@@ -46,9 +56,12 @@ internal sealed class DeviceTraffic(IOptions<GatewayOptions> options, GatewayLim
             .Take(ITrafficGrain.MaximumCounts),
     ];
 
+    private bool IsSuspended(SubscriberId subscriber, DeviceId device) =>
+        _suspended is { Count: > 0 } suspended && (suspended.Contains((subscriber, null)) || suspended.Contains((subscriber, device)));
+
     private HttpRefusal? FindRefusal(SubscriberId subscriber, DeviceId device, bool isForPhotos)
     {
-        if (_suspended is { Count: > 0 } suspended && (suspended.Contains((subscriber, null)) || suspended.Contains((subscriber, device))))
+        if (IsSuspended(subscriber, device))
             return Refuse(limits.Suspensions, "An operator has suspended this device or account. Your data is safe. Please contact support.", LongestWait);
         return _hourly.TryTake((subscriber, device, isForPhotos), _maximum) ? null : Refuse(
             limits.DeviceRequests,

@@ -11,7 +11,7 @@ namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 /// Thread-safe. Only correct passwords are remembered. The grain still checks the credential of each call. Only on a silo before 0.6.0 can a revoked
 /// password still read, for <see cref="GatewayOptions.AuthenticationCacheDuration"/>.
 /// </remarks>
-internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, TimeProvider time)
+internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, TimeProvider time) : IKnownCallers
 {
     /// <summary>The most credentials remembered at once, however large the budget is.</summary>
     public const int MaximumEntries = 65_536;
@@ -33,6 +33,13 @@ internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, Time
 
     /// <summary>The device that these credentials were last confirmed for, however long ago that was.</summary>
     public AuthenticatedDevice? FindFormer(CredentialFingerprint fingerprint) => _entries.TryGetValue(fingerprint, out var entry) ? entry.Device : null;
+
+    /// <inheritdoc/>
+    SubscriberId? IKnownCallers.Find(HttpContext http)
+    {
+        var header = http.Request.Headers.Authorization.ToString();
+        return header.Length is > 0 and <= BasicCredentials.MaximumLength ? FindFormer(CredentialFingerprint.Of(header))?.Subscriber : null;
+    }
 
     /// <summary>Whether these credentials were confirmed so recently that their device is still in the middle of a sync.</summary>
     public bool IsActive(CredentialFingerprint fingerprint) =>

@@ -1,4 +1,5 @@
 using System.Net;
+using OrleansPim.Client.Checks;
 
 namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
@@ -45,8 +46,13 @@ internal sealed class SignInNames(PimClient client, DenialThrottle throttle)
             }
         }
 
-        throttle.Add(from, user);
-        denied.ForEach(account => throttle.AddToAccount(from, account));
+        // The request itself follows its trials, and is counted once.
+        if (RequestTrial.Current is null)
+        {
+            throttle.Add(from, user);
+            denied.ForEach(account => throttle.AddToAccount(from, account));
+        }
+
         return failure is null ? null : throw failure;
     }
 }

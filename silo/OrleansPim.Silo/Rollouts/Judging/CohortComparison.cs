@@ -3,7 +3,7 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Silo.Rollouts.Judging;
 
-/// <summary>Compares the cohort's calls with those of the other subscribers in the same minutes, or new gateways with old ones. Not thread-safe.</summary>
+/// <summary>Compares the cohort's calls with those of the other subscribers in the same minutes. Not thread-safe.</summary>
 /// <remarks>
 /// Trouble that both sides share, such as a slow region, is no fault of the new version. Neither is the trouble of one or two subscribers: calls are
 /// counted in groups by a hash of the subscriber, and the two worst groups are left out. The counts decay at two rates: the fast one reacts within a
@@ -58,12 +58,6 @@ internal sealed class CohortComparison(TimeProvider time)
     private readonly long[] _totals = new long[CallCounts.Length];
     private readonly Dictionary<CallSignal, Suspicion> _suspicions = [];
     private long _decayedAt = time.GetTimestamp();
-
-    /// <summary>The name of the cohort's side in the text of a reason.</summary>
-    public string Side { get; init; } = "cohort's";
-
-    /// <summary>How long any excess must last.</summary>
-    public TimeSpan MinimumDuration { get; init; }
 
     /// <summary>Whether an excess has appeared too recently to know if it lasts.</summary>
     public bool IsInDoubt => _suspicions.Values.Any(suspicion => time.GetElapsedTime(suspicion.Since) < suspicion.Lasts + Confirmation);
@@ -120,7 +114,7 @@ internal sealed class CohortComparison(TimeProvider time)
             return null;
         }
 
-        var lasts = rule.Lasts > MinimumDuration ? rule.Lasts : MinimumDuration;
+        var lasts = rule.Lasts;
         if (lasts == TimeSpan.Zero)
             return excess;
 
@@ -153,7 +147,7 @@ internal sealed class CohortComparison(TimeProvider time)
         var kind = rule.Kind == CallSignal.Read ? "reads" : rule.Kind == CallSignal.Change ? "changes" : "calls";
         var reason = string.Create(
             CultureInfo.InvariantCulture,
-            $"{100 * count / calls:0.#} % of the {Side} {kind} {rule.Text}, against {100 * otherCount / otherCalls:0.#} % of the others.");
+            $"{100 * count / calls:0.#} % of the cohort's {kind} {rule.Text}, against {100 * otherCount / otherCalls:0.#} % of the others.");
         return new Excess(reason, MayMislead: rule.Signal is CallSignal.Missing or CallSignal.RefusedRead);
     }
 

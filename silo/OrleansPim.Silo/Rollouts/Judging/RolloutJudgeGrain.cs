@@ -30,6 +30,7 @@ internal sealed partial class RolloutJudgeGrain(
 
     private readonly ReadComparison _comparison = new(ledgers);
     private readonly CheckedRequests _checked = new();
+    private readonly GatewayList _gateways = new(time);
     private readonly long _activatedAt = time.GetTimestamp();
     private StepEvidence _step = new(Guid.Empty, 0, time);
     private long? _newSiloAt, _newGatewayAt, _oldGatewayAt;
@@ -41,6 +42,8 @@ internal sealed partial class RolloutJudgeGrain(
         var rollout = plan.Rollout;
         if (version != ledgers.WriterRelease)
             watch.ReadSoon();
+        if (counts?.Gateway is { } sender)
+            _gateways.Note(sender.Self, version);
         if (rollout.Id == Guid.Empty || IsSuspect(plan))
             return null;
         var isNew = rollout.State != RolloutState.None && rollout.IsNew(version);
@@ -57,11 +60,11 @@ internal sealed partial class RolloutJudgeGrain(
         instruments.Checked("unknown", dropped);
         if (rollout.State == RolloutState.Running && (FindRestarts(rollout) ?? Add(step, observed, counts, isNew)) is { } fault)
             rollout = await StopAsync(rollout, [fault], cancellationToken);
+        rollout = await StopAsync(rollout, FindGatewayFaults(rollout, step, counts, isNew), cancellationToken);
         return !IsWithin(_newSiloAt, Aftermath) && !IsWithin(_newGatewayAt, Aftermath) ? null : plan.Observed with
         {
             ComparesReads = rollout.State == RolloutState.Running && plan.HasNewSilos,
-            RefusesRequests = isNew && rollout.State != RolloutState.Running && IsWithin(_oldGatewayAt, MaximumSilence)
-                && !GatewayLoad.NeedsNewGateways(rollout, processes.All),
+            Routes = _gateways.RoutesOf(rollout, isNew, GatewayLoad.NeedsNewGateways(rollout, processes.All)),
             Damaged = [.. rollout.Damaged.Select(one => one.Id)],
         };
     }
@@ -181,8 +184,27 @@ internal sealed partial class RolloutJudgeGrain(
     {
         if (observed is null || observed.Rollout != step.Step.Rollout || counts is null)
             return null;
-        return (IsWithin(_newSiloAt, Aftermath) ? step.AddCalls(counts, observed.Share, isNewGateway) : null)
-            ?? (counts.Requests is { } requests ? step.AddRequests(requests, isNewGateway) : null);
+        return IsWithin(_newSiloAt, Aftermath) ? step.AddCalls(counts, observed.Share, isNewGateway) : null;
+    }
+
+    private List<RolloutFault> FindGatewayFaults(Rollout rollout, StepEvidence step, CallCounts? counts, bool isNew)
+    {
+        var faults = new List<RolloutFault>();
+        if (isNew && rollout.State == RolloutState.Running && counts?.Requests is { } requests && CallCounts.HasFailedCheck(CallCounts.Fit(requests)))
+        {
+            var hasCohort = IsWithin(_oldGatewayAt, MaximumSilence) && !GatewayLoad.NeedsNewGateways(rollout, processes.All);
+            faults.Add(new RolloutFault("A response of a new gateway failed a check, and was withheld.")
+            {
+                Misled = hasCohort ? MisledDevices.Cohort : MisledDevices.All,
+            });
+        }
+
+        if (counts?.Gateway is not { } report)
+            return faults;
+        step.AddGateway(report, isNew);
+        var differences = report.Differences.Where(difference => difference.Rollout == rollout.Id);
+        faults.AddRange(differences.Select(difference => RolloutFault.OfDifference(difference, wereAllCompared: rollout.Step == 0)));
+        return faults;
     }
 
     // A failing machine or network restarts the old version too, so the new one must have restarted more than twice as often.

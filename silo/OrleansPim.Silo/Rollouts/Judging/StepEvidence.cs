@@ -8,15 +8,12 @@ internal sealed class StepEvidence(Guid rollout, int index, TimeProvider time)
     /// <summary>The least that a step must have compared before it may advance.</summary>
     public const int MinimumCalls = 100, MinimumChanges = 10, MinimumReads = 10;
 
-    /// <summary>Gateways report one after the other, so an outage seems to be one side's until the other has reported too.</summary>
-    private static readonly TimeSpan ReportLag = TimeSpan.FromSeconds(10);
-
-    /// <summary>Gateways are compared only while both versions get requests. Otherwise one side's counts would be from other minutes.</summary>
-    private static readonly TimeSpan MaximumIdleness = TimeSpan.FromSeconds(30);
+    /// <summary>A new gateway that has been silent for longer needs no evidence.</summary>
+    private static readonly TimeSpan MaximumSilence = TimeSpan.FromSeconds(30);
 
     private readonly CohortComparison _calls = new(time);
-    private readonly CohortComparison _requests = new(time) { Side = "new gateways'", MinimumDuration = ReportLag };
-    private long? _oldRequestsAt, _newRequestsAt, _newGatewayAt;
+    private long? _newGatewayAt;
+    private long _comparedRequests;
     private bool _hasSampler;
 
     public (Guid Rollout, int Index) Step { get; } = (rollout, index);
@@ -64,19 +61,13 @@ internal sealed class StepEvidence(Guid rollout, int index, TimeProvider time)
             : null;
     }
 
-    /// <summary>Adds a gateway's HTTP requests.</summary>
-    public RolloutFault? AddRequests(int[] counts, bool isNewGateway)
+    /// <summary>Adds a gateway's comparisons. Only an old one makes them.</summary>
+    public void AddGateway(GatewayReport report, bool isNewGateway)
     {
-        var (values, now) = (CallCounts.Fit(counts), time.GetTimestamp());
-        _newGatewayAt = isNewGateway ? now : _newGatewayAt;
-        if (isNewGateway && CallCounts.HasFailedCheck(values))
-            return new RolloutFault("A response of a new gateway failed a check, and was withheld.") { Misled = MisledDevices.All };
-        if (!values.AsSpan().ContainsAnyExcept(0))
-            return null;
-        (_oldRequestsAt, _newRequestsAt) = isNewGateway ? (_oldRequestsAt, (long?)now) : (now, _newRequestsAt);
-        return IsRecent(_oldRequestsAt) && IsRecent(_newRequestsAt) && _requests.Add(isNewGateway ? values : ToOthers(values), share: 0) is { } excess
-            ? new RolloutFault(excess.Reason) { Misled = excess.MayMislead ? MisledDevices.All : MisledDevices.None }
-            : null;
+        if (isNewGateway)
+            _newGatewayAt = time.GetTimestamp();
+        else
+            _comparedRequests += report.Compared;
     }
 
     public JudgeFindings ToFindings(bool hasWitness)
@@ -86,18 +77,10 @@ internal sealed class StepEvidence(Guid rollout, int index, TimeProvider time)
         return new JudgeFindings(calls, Checked, Unchecked, hasWitness)
         {
             Reads = _hasSampler ? Reads : null,
-            GatewayRequests = IsRecent(_newGatewayAt) ? _requests.Total(isCohort: true).Calls : null,
-            IsInDoubt = _calls.IsInDoubt || _requests.IsInDoubt,
+            GatewayRequests = IsRecent(_newGatewayAt) ? _comparedRequests : null,
+            IsInDoubt = _calls.IsInDoubt,
         };
     }
 
-    private static int[] ToOthers(int[] values)
-    {
-        var moved = new int[CallCounts.Length];
-        for (var signal = default(CallSignal); (int)signal < CallCounts.Signals; signal++)
-            Array.Copy(values, CallCounts.IndexOf(isCohort: true, signal, 0), moved, CallCounts.IndexOf(isCohort: false, signal, 0), CallCounts.Groups);
-        return moved;
-    }
-
-    private bool IsRecent(long? timestamp) => timestamp is { } at && time.GetElapsedTime(at) < MaximumIdleness;
+    private bool IsRecent(long? timestamp) => timestamp is { } at && time.GetElapsedTime(at) < MaximumSilence;
 }

@@ -64,7 +64,8 @@ internal sealed class CallObserver(ReceiptQueue receipts, ReadSampler reads, Tim
         var (first, second, isCohort) = (ArgumentOf(context.Request, 0), ArgumentOf(context.Request, 1), cohort.Contains(subscriber));
         var isLongPoll = first is SyncRequest { Wait.Ticks: > 0 } or SharedRead { Sync.Wait.Ticks: > 0 }
             || method == nameof(ISubscriberGrain.WaitForChangeAsync);
-        Request.Value?.Note(isCohort, isLongPoll);
+        if (isCohort && Request.Value is { } request)
+            request.HasCalledCohort = true;
         var (start, sentAt) = (time.GetTimestamp(), time.GetUtcNow());
         CallSignal? outcome = null;
         try
@@ -95,16 +96,5 @@ internal sealed class CallObserver(ReceiptQueue receipts, ReadSampler reads, Tim
 /// <summary>What the calls of one HTTP request have shown about it.</summary>
 internal sealed class ObservedRequest
 {
-    public bool HasCalledCohort { get; private set; }
-
-    public bool HasWaited { get; private set; }
-
-    /// <summary>Records a call. Calls may overlap, so this only ever sets a flag.</summary>
-    public void Note(bool isCohort, bool isLongPoll)
-    {
-        if (isCohort)
-            HasCalledCohort = true;
-        if (isLongPoll)
-            HasWaited = true;
-    }
+    public bool HasCalledCohort { get; set; }
 }

@@ -1,3 +1,5 @@
+using OrleansPim.Client;
+using OrleansPim.Silo.Rollouts.Gateways;
 using OrleansPim.Silo.Rollouts.Judging;
 using OrleansPim.Silo.Settings;
 
@@ -5,17 +7,25 @@ namespace OrleansPim.Silo.Rollouts.Observing;
 
 /// <summary>Sends a gateway's observations to the judge of a rollout.</summary>
 internal sealed class JudgeReporter(
-    CallObserver calls, RequestObserver requests, ReceiptQueue receipts, ReadSampler reads, IGrainFactory grains, NodeSettings settings)
+    CallObserver calls, RequestObserver requests, ReceiptQueue receipts, ReadSampler reads, CohortRouter router, ChangeInstruments library,
+    IGrainFactory grains, NodeSettings settings)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
+    private long _reportedChecks;
+
     private IRolloutJudgeGrain Judge => grains.GetGrain<IRolloutJudgeGrain>(0);
 
-    /// <summary>Sends the counts of calls and requests, and learns which cohort to observe. After a failure, the counts and the cohort stay.</summary>
+    /// <summary>Sends the counts and the comparisons, and learns which cohort to observe. After a failure, the faults and the cohort stay.</summary>
     public async Task SendCountsAsync(CancellationToken cancellationToken)
     {
-        var (observed, ofCalls, ofRequests, dropped) = (calls.Cohort, calls.Counter.Take(), requests.Counter.Take(), receipts.Dropped);
-        var counts = observed is null ? null : CallCounts.Of(ofCalls) with { Requests = ofRequests };
+        var observed = calls.Cohort;
+        var ofCalls = calls.Counter.Take();
+        var dropped = receipts.Dropped;
+        var failedChecks = library.Checks.Count;
+        var gateway = router.Report();
+        var counts = observed is null ? new CallCounts([]) : CallCounts.Of(ofCalls);
+        counts = counts with { Gateway = gateway, Requests = failedChecks > _reportedChecks ? CallCounts.OfFailedCheck() : null };
         try
         {
             requests.Follow(await Judge.ReportAsync(settings.Version, observed, counts, dropped, cancellationToken));
@@ -23,10 +33,15 @@ internal sealed class JudgeReporter(
         catch
         {
             calls.Counter.Return(ofCalls);
-            requests.Counter.Return(ofRequests);
             throw;
         }
+        finally
+        {
+            router.Begin();
+        }
 
+        _reportedChecks = failedChecks;
+        router.Forget(gateway);
         receipts.ForgetDropped(dropped);
     }
 

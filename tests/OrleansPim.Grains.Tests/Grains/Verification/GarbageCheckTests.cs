@@ -122,6 +122,20 @@ public sealed class GarbageCheckTests : IDisposable
     });
 
     [Fact]
+    public Task Deletion_with_a_wrong_date_is_not_committed() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await _ann.ChangeAsync("bob");
+
+        var failure = await Assert.ThrowsAsync<UnavailableException>(() => _ann.World.Changes.RunAsync(
+            Caller.Service, new RequestId(_cluster.Ids.NextId()), DeviceId.Administration,
+            (state, time) => AccountDecider.DecideDeletion(state, time - TimeSpan.FromDays(40)), Stop));
+
+        Assert.True(failure.IsFailedCheck, failure.Message);
+        Assert.False((await new VaultedSubscriber(_cluster, _vault.Store).ReadAsync()).IsDeleted);
+    });
+
+    [Fact]
     public Task Only_a_deleted_account_has_its_deletion_completed() => GrainScheduler.RunAsync(async () =>
     {
         await _ann.World.ProvisionAsync();

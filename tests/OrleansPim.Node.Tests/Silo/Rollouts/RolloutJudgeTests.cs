@@ -9,6 +9,7 @@ using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Rollouts;
+using OrleansPim.Silo.Rollouts.Gateways;
 using OrleansPim.Silo.Rollouts.Judging;
 using OrleansPim.Silo.Rollouts.Observing;
 using OrleansPim.TestKit;
@@ -28,51 +29,102 @@ public sealed class RolloutJudgeTests : IDisposable
     private RolloutReport Report => _world.Watch.Report();
 
     [Theory]
-    [InlineData(Old, true, "pim subscriber resync ann")]
-    [InlineData(Old, false, null)]
-    [InlineData(New, false, "pim subscriber resync --all")]
-    public async Task One_failed_check_stops_the_rollout_if_the_new_version_took_part(string version, bool callsCohort, string? resync)
+    [InlineData(true, "pim subscriber resync ann")]
+    [InlineData(false, null)]
+    public async Task Failed_check_of_an_old_gateway_stops_the_rollout_if_a_new_silo_took_part(bool callsCohort, string? resync)
     {
         await _world.StartAsync();
-        var gateway = await NewGatewayAsync(version);
+        var gateway = await NewGatewayAsync(Old);
 
-        await gateway.ServeAsync("ann", http =>
+        await gateway.Requests.InvokeAsync(new DefaultHttpContext(), http =>
         {
-            gateway.Calls.Request.Value!.Note(callsCohort, isLongPoll: false);
+            gateway.Calls.Request.Value!.HasCalledCohort = callsCohort;
             http.Items[RequestObserver.FailedCheckKey] = true;
+            return Task.CompletedTask;
         });
-        await gateway.ReportAsync();
+        await gateway.ReportAsync(hasFailedCheck: true);
 
         Assert.Equal((resync is null ? RolloutState.Running : RolloutState.Stopped, resync), (Report.State, Report.ResyncCommand));
     }
 
     [Theory]
-    [InlineData("PUT", 412, "precondition")]
-    [InlineData("PROPFIND", 401, "password")]
-    [InlineData("GET", 404, "did not find")]
-    [InlineData("REPORT", 400, "reads were refused")]
-    [InlineData("GET", 500, "failed")]
-    public async Task Bad_gateway_is_stopped_and_refuses_requests_only_while_an_old_one_serves(string method, int status, string reason)
+    [InlineData(true, "pim subscriber resync ann")]
+    [InlineData(false, "pim subscriber resync --all")]
+    public async Task Failed_check_of_a_new_gateway_stops_the_rollout_and_concerns_everybody_only_without_an_old_gateway(bool hasOldGateway, string resync)
     {
         await _world.StartAsync();
-        var (old, bad) = (await NewGatewayAsync(Old), await NewGatewayAsync(New));
+        if (hasOldGateway)
+            await NewGatewayAsync(Old);
+        var gateway = await NewGatewayAsync(New);
 
-        for (var round = 0; round < 10; round++)
-            await RunRoundAsync(method, (bad, status), (old, 200));
+        await gateway.ReportAsync(hasFailedCheck: true);
 
-        Assert.Contains("of the new gateways'", Report.Reason, StringComparison.Ordinal);
-        Assert.Contains(reason, Report.Reason, StringComparison.Ordinal);
-        Assert.Equal((true, false), (bad.Requests.IsRefusing, old.Requests.IsRefusing));
+        Assert.Equal((RolloutState.Stopped, resync), (Report.State, Report.ResyncCommand));
+    }
+
+    [Fact]
+    public async Task Difference_stops_the_rollout_and_then_only_new_gateways_pass_requests_on()
+    {
+        await _world.StartAsync();
+        var (old, next) = (await NewGatewayAsync(Old), await NewGatewayAsync(New));
+        await old.ReportAsync();
+        Assert.Equal((next.Self, old.Self), (Assert.Single(old.Peers), Assert.Single(next.Peers)));
+
+        await old.ReportAsync(difference: new RequestDifference(Guid.NewGuid(), "GET /earlier", "bob", "the status"));
+        Assert.Equal(RolloutState.Running, Report.State);
+        await old.ReportAsync(difference: new RequestDifference(_world.Watch.Known.Id, "PUT /dav/calendars", "ann", "the status"));
+        await next.ReportAsync();
+
+        Assert.Equal((RolloutState.Stopped, "ann"), (Report.State, Assert.Single(Report.Affected)));
+        Assert.Contains("--accept 'PUT /dav/calendars'", Report.Reason, StringComparison.Ordinal);
+        Assert.Empty(old.Peers);
+        Assert.Equal(old.Self, Assert.Single(next.Peers));
+    }
+
+    [Fact]
+    public async Task New_gateway_keeps_passing_requests_on_if_it_reports_first_after_a_pause_of_the_judge()
+    {
+        await _world.StartAsync();
+        var (old, next) = (await NewGatewayAsync(Old), await NewGatewayAsync(New));
+        _world.Cluster.Time.Advance(TimeSpan.FromSeconds(9));
+
+        await next.ReportAsync();
+
+        Assert.Equal(old.Self, Assert.Single(next.Peers));
+    }
+
+    [Fact]
+    public void Route_is_broken_only_if_it_fails_often_for_long_and_without_a_success()
+    {
+        var (routes, rollout) = (new UnansweredRoutes(_world.Cluster.Time), Guid.NewGuid());
+        for (var failure = 0; failure < 2 * UnansweredRoutes.MinimumFailures; failure++)
+            Assert.False(routes.AddFailure(rollout, "PUT /a") || routes.AddFailure(rollout, "PUT /b"));
+        Assert.False(routes.AddFailure(rollout, "PUT /rare"));
+        routes.AddSuccess("PUT /b");
+
+        _world.Cluster.Time.Advance(UnansweredRoutes.MinimumDuration);
+
+        Assert.True(routes.AddFailure(rollout, "PUT /a"));
+        Assert.False(routes.AddFailure(rollout, "PUT /b"));
+        Assert.False(routes.AddFailure(rollout, "PUT /rare"));
+    }
+
+    [Fact]
+    public void Gateway_obeys_the_refusal_of_an_older_judge_only_while_it_is_renewed()
+    {
+        var gateway = new ObservingGateway(_world, New);
+
+        gateway.Requests.Follow(new Cohort(Guid.NewGuid(), 0, []) { RefusesRequests = true });
+
+        Assert.True(gateway.Requests.IsRefusing);
         _world.Cluster.Time.Advance(RequestObserver.RefusalTime);
-        Assert.False(bad.Requests.IsRefusing);
-        await bad.ReportAsync();
-        Assert.False(bad.Requests.IsRefusing);
+        Assert.False(gateway.Requests.IsRefusing);
     }
 
     [Theory]
     [InlineData(2, true)]
     [InlineData(3, false)]
-    public async Task Stopped_gateways_keep_serving_if_one_old_gateway_would_get_more_than_three_shares(int newGateways, bool refuses)
+    public async Task Stopped_gateways_keep_serving_if_one_old_gateway_would_get_more_than_three_shares(int newGateways, bool passesOn)
     {
         await _world.StartAsync();
         _world.Processes.Add([Gateway(Old, 0), Gateway(Old, 9) with { HasEnded = true }, .. Enumerable.Range(1, newGateways).Select(at => Gateway(New, at))]);
@@ -81,12 +133,12 @@ public sealed class RolloutJudgeTests : IDisposable
 
         await NewGatewayAsync(Old);
 
-        Assert.Equal(refuses, (await NewGatewayAsync(New)).Requests.IsRefusing);
+        Assert.Equal(passesOn ? 1 : 0, (await NewGatewayAsync(New)).Peers.Length);
 
         // Without new silos, the report asks no grain.
         _world.Members.Set(Old, Old);
         var control = new RolloutControl(_world.Store, _world.Watch, _world.Processes, grains: null!, _world.Cluster.Ids, _world.Cluster.Time);
-        Assert.Equal(refuses ? 0 : 1, (await _world.Cluster.DriveAsync(control.ReportAsync(Stop))).Problems.Count);
+        Assert.Equal(passesOn ? 0 : 1, (await _world.Cluster.DriveAsync(control.ReportAsync(Stop))).Problems.Count);
 
         static ProcessSighting Gateway(string version, int host) => new(new ProcessNote("gateway", $"host{host}", null, null, version, default), TimeSpan.Zero);
     }
@@ -116,21 +168,6 @@ public sealed class RolloutJudgeTests : IDisposable
 
         void SetLatency(TimeSpan latency) => _world.Cluster.Faults.ToList().ForEach(region => region.Latency = latency);
     });
-
-    [Fact]
-    public async Task Outage_is_not_blamed_on_a_new_gateway_that_reports_first_or_has_only_just_got_requests()
-    {
-        await _world.StartAsync();
-        var (old, good) = (await NewGatewayAsync(Old), await NewGatewayAsync(New));
-
-        for (var round = 0; round < 200; round++)
-        {
-            var status = round < 100 || round % 40 < 22 ? 200 : 503;
-            await (round < 100 ? RunRoundAsync("GET", (old, status)) : RunRoundAsync("GET", (good, status), (old, status)));
-        }
-
-        Assert.Equal(RolloutState.Running, Report.State);
-    }
 
     [Theory]
     [InlineData(3, 0, RolloutState.Stopped)]
@@ -280,18 +317,6 @@ public sealed class RolloutJudgeTests : IDisposable
         return gateway;
     }
 
-    // Each gateway serves 20 subscribers and reports.
-    private async Task RunRoundAsync(string method, params (ObservingGateway Gateway, int Status)[] gateways)
-    {
-        _world.Cluster.Time.Advance(TimeSpan.FromSeconds(2));
-        foreach (var (gateway, status) in gateways)
-        {
-            for (var number = 0; number < 20; number++)
-                await gateway.ServeAsync($"s{number}", http => http.Response.StatusCode = status, method);
-            await gateway.ReportAsync();
-        }
-    }
-
     private sealed class ObservingGateway
     {
         private readonly JudgeWorld _world;
@@ -302,26 +327,24 @@ public sealed class RolloutJudgeTests : IDisposable
             (_world, _version) = (world, version);
             Calls = new CallObserver(new ReceiptQueue(world.Cluster.Time), new ReadSampler(world.Cluster.Time), world.Cluster.Time);
             Requests = new RequestObserver(Calls, world.Cluster.Time);
+            Self = new GatewayPeer($"http://{Guid.NewGuid():N}.example", "secret", Certificate: null, Intended: []);
         }
 
         public CallObserver Calls { get; }
 
         public RequestObserver Requests { get; }
 
-        public Task ServeAsync(string user, Action<HttpContext> answer, string method = "GET")
-        {
-            var http = new DefaultHttpContext { Request = { Method = method } };
-            http.Request.Headers.Authorization = $"Basic {Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes($"{user}:password"))}";
-            return Requests.InvokeAsync(http, context =>
-            {
-                answer(context);
-                return Task.CompletedTask;
-            });
-        }
+        public GatewayPeer Self { get; }
 
-        public async Task ReportAsync()
+        public GatewayPeer[] Peers => Calls.Cohort!.Routes!.Peers;
+
+        public async Task ReportAsync(bool hasFailedCheck = false, RequestDifference? difference = null)
         {
-            var counts = CallCounts.Of(Calls.Counter.Take()) with { Requests = Requests.Counter.Take() };
+            var counts = CallCounts.Of(Calls.Counter.Take()) with
+            {
+                Requests = hasFailedCheck ? CallCounts.OfFailedCheck() : null,
+                Gateway = new GatewayReport(Self, Compared: 0, difference is null ? [] : [difference]),
+            };
             Requests.Follow(await _world.Cluster.DriveAsync(_world.Judge.ReportAsync(_version, Calls.Cohort, counts, dropped: 0, Stop)));
         }
     }

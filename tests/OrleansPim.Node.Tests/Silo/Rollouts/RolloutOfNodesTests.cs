@@ -1,4 +1,3 @@
-using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Subscribers;
@@ -6,8 +5,9 @@ using OrleansPim.Drills.Workload.Phones;
 using OrleansPim.Silo.Cluster.Placement;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Rollouts;
+using OrleansPim.Silo.Rollouts.Observing;
 using OrleansPim.TestKit;
-using OrleansPim.TestKit.Programs;
+using static OrleansPim.Tests.Silo.Rollouts.RolloutNodes;
 
 namespace OrleansPim.Tests.Silo.Rollouts;
 
@@ -15,27 +15,20 @@ namespace OrleansPim.Tests.Silo.Rollouts;
 [Trait("Category", "Slow")]
 public sealed class RolloutOfNodesTests : IAsyncDisposable
 {
-    private const string Token = "a-token-that-is-long-enough-for-the-admin-api", Version = "drill+good";
-
-    private static readonly string[] NewVersion = ["--Pim:Faults:Allowed=true", "--Pim:Faults:Release=good"];
-
-    private readonly TemporaryFolder _folder = new();
-    private readonly List<PimNode> _nodes = [];
-    private readonly List<HttpClient> _clients = [];
+    private readonly RolloutNodes _nodes = new();
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Step_waits_for_evidence_and_an_aborted_version_runs_no_call_of_an_idle_subscriber_and_no_request()
+    public async Task Step_waits_for_evidence_and_an_aborted_version_runs_no_call_of_an_idle_subscriber()
     {
-        await using (var init = Build("init"))
-            await init.RunOnceAsync(Stop);
-        var (old, gateway) = (await StartAsync("silo"), await StartAsync("gateway"));
-        var admin = new AdministrationClient(ClientOf(old.AdministrationAddress), Token);
+        await _nodes.InitializeRegionsAsync();
+        var (old, gateway) = (await _nodes.StartAsync("silo"), await _nodes.StartAsync("gateway"));
+        var admin = _nodes.AdministrationOf(old);
         var accounts = await Task.WhenAll(Enumerable.Range(0, 16).Select(number => admin.AddSubscriberAsync($"s{number}", "phone", Stop)));
         var (phones, cohort) = (PhonesOf(gateway), accounts.Skip(4).Select(account => account.Id).ToList());
-        await admin.StartRolloutAsync(new RolloutRequest(Version) { Steps = [0, 100], Subscribers = cohort }, Stop);
-        var (canary, newGateway) = (await StartAsync("silo", NewVersion), await StartAsync("gateway", NewVersion));
+        await admin.StartRolloutAsync(new RolloutRequest(Release) { Steps = [0, 100], Subscribers = cohort }, Stop);
+        var (canary, newGateway) = (await _nodes.StartAsync("silo", NewVersion), await _nodes.StartAsync("gateway", NewVersion));
         var (hosted, others) = (canary.Services.GetRequiredService<LocalSubscribers>(), PhonesOf(newGateway));
         var refusal = await Assert.ThrowsAsync<AdministrationException>(() => admin.AdvanceRolloutAsync(Stop));
         Assert.Contains("0 of 10 changes of the cohort were compared", refusal.Message, StringComparison.Ordinal);
@@ -59,70 +52,26 @@ public sealed class RolloutOfNodesTests : IAsyncDisposable
         await Task.WhenAll(idle.Select(context => context.Deactivated));
         await admin.AbortRolloutAsync(forgets: false, Stop);
         await canary.Services.GetRequiredService<RolloutWatch>().RefreshAsync(Stop);
+        var routes = gateway.Services.GetRequiredService<CallObserver>();
+        await Eventually.HoldsAsync("the old gateway knows of the abort", () => routes.Cohort?.Routes is { Peers: [] });
         var since = TimeProvider.System.GetUtcNow();
-        await EditAsync(phones);
+        await EditAsync([.. phones, .. others]);
 
         foreach (var id in cohort)
         {
             var releases = await old.Services.GetRequiredService<IGrainFactory>().GetGrain<ISubscriberGrain>(id).GetReleasesAsync(since, Stop);
-            Assert.DoesNotContain(Version, releases.Select(release => release.Release));
+            Assert.DoesNotContain(Release, releases.Select(release => release.Release));
         }
-
-        await AwaitReadinessAsync(newGateway, HttpStatusCode.ServiceUnavailable);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await Assert.ThrowsAsync<PhoneException>(() => others[0].PutAsync(Stop))).Status);
-        await admin.AbortRolloutAsync(forgets: true, Stop);
-        await AwaitReadinessAsync(newGateway, HttpStatusCode.OK);
 
         List<PollingPhone> PhonesOf(PimNode node) =>
-            [.. accounts.Select(account => new PollingPhone(ClientOf(node.GatewayAddress), account, TimeProvider.System))];
+            [.. accounts.Select(account => new PollingPhone(_nodes.ClientOf(node.GatewayAddress), account, TimeProvider.System))];
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        _clients.ForEach(client => client.Dispose());
-        foreach (var node in Enumerable.Reverse(_nodes))
-        {
-            await node.StopAsync(CancellationToken.None);
-            await node.DisposeAsync();
-        }
-
-        _folder.Dispose();
-    }
+    public ValueTask DisposeAsync() => _nodes.DisposeAsync();
 
     private static Task EditAsync(List<PollingPhone> phones) => Task.WhenAll(phones.Select(async phone =>
     {
         await phone.PutAsync(Stop);
         await phone.FindsOtherChangesAsync(Stop);
     }));
-
-    private Task AwaitReadinessAsync(PimNode node, HttpStatusCode expected)
-    {
-        var client = ClientOf(node.AdministrationAddress);
-        return Eventually.HoldsAsync($"the readiness is {expected}", async () =>
-        {
-            using var response = await client.GetAsync(new Uri("/health/ready", UriKind.Relative), Stop);
-            return response.StatusCode == expected;
-        });
-    }
-
-    private HttpClient ClientOf(Uri address)
-    {
-        _clients.Add(new HttpClient { BaseAddress = address });
-        return _clients[^1];
-    }
-
-    private PimNode Build(string role, params string[] settings) => PimNode.Build(
-        [
-            $"--Pim:Role={role}", $"--Pim:DataPath={_folder.Path}", $"--Pim:Admin:Token={Token}", "--Pim:Gateway:Url=http://127.0.0.1:0",
-            "--Pim:Admin:Url=http://127.0.0.1:0", "--Pim:Silo:Port=0", "--Pim:Silo:GatewayPort=0", "--Logging:LogLevel:Default=Warning",
-            .. PatientTimeouts.Arguments, .. settings,
-        ],
-        TextWriter.Null);
-
-    private async Task<PimNode> StartAsync(string role, params string[] settings)
-    {
-        _nodes.Add(Build(role, settings));
-        await _nodes[^1].StartAsync(Stop);
-        return _nodes[^1];
-    }
 }

@@ -58,7 +58,7 @@ public sealed class SnapshotStopTests : IDisposable
     {
         await _world.StartAsync();
         var ledgers = new SubscriberWorld(_world.Cluster, release: version).Ledger.Settings;
-        var watch = new SnapshotWatch(ledgers, _world.Watch, _world.Store, NullLogger<SnapshotWatch>.Instance);
+        var watch = new OwnCheckWatch(ledgers, _world.Watch, _world.Store, NullLogger<OwnCheckWatch>.Instance);
         ledgers.DiscardedSnapshots.Writer.TryWrite(Ann);
         _world.Cluster.Lose(0);
         _world.Cluster.Lose(1);
