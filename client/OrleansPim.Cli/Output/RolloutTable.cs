@@ -16,6 +16,8 @@ internal static class RolloutTable
             printer.Line($"Steps: {string.Join(", ", report.Steps.Select(step => Text($"{step:0.####} %")))}.{listed}");
         }
 
+        if (report.AcceptedRoutes.Count > 0)
+            printer.Line($"Not compared between the gateways: {string.Join(", ", report.AcceptedRoutes)}.");
         foreach (var (version, count) in report.Silos.OrderBy(silos => silos.Key, StringComparer.Ordinal))
             printer.Line($"Silos of version {version}: {count}.");
         if (report.Evidence is { } evidence)

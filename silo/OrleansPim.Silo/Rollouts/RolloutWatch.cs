@@ -58,6 +58,7 @@ internal sealed partial class RolloutWatch(RolloutStore store, IClusterMembershi
             Step = rollout.Step + 1,
             Share = plan.Share,
             Subscribers = rollout.Subscribers,
+            AcceptedRoutes = rollout.Accepted,
             Reason = rollout.DescribeReason(),
             Damaged = [.. rollout.Damaged.Select(one => one.Id).Distinct().Order(StringComparer.Ordinal)],
             RevertCommands = rollout.ListRevertCommands(),

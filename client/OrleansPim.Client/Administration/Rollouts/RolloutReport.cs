@@ -29,6 +29,9 @@ public sealed record RolloutReport(RolloutState State, IReadOnlyDictionary<strin
     /// <inheritdoc cref="RolloutRequest.Subscribers"/>
     public IReadOnlyList<string> Subscribers { get; init; } = [];
 
+    /// <inheritdoc cref="RolloutRequest.AcceptedRoutes"/>
+    public IReadOnlyList<string> AcceptedRoutes { get; init; } = [];
+
     /// <summary>Gets the reason for the automatic stop, or <see langword="null"/> if there was none. It names no subscriber.</summary>
     public string? Reason { get; init; }
 

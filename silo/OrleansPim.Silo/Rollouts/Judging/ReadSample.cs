@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Text;
+using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Collections;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
@@ -32,13 +33,26 @@ internal sealed record ReadSample([property: Id(0)] string Subscriber, [property
     [Id(6)]
     public ItemName[]? Names { get; init; }
 
+    /// <summary>Whether a read of all collections is compared without the photo folders, because it asked for only some. Version 0.6.0 ignores this.</summary>
+    [Id(7)]
+    public bool OmitsFolders { get; init; }
+
     /// <summary>Returns the sample of a call to a subscriber; <see langword="null"/> if the call is no read that a state alone decides.</summary>
     /// <param name="subscriber">The subscriber.</param>
     /// <param name="first">The call's first argument.</param>
     /// <param name="second">Its second argument.</param>
     /// <param name="result">Its result.</param>
-    public static ReadSample? Of(string subscriber, object? first, object? second, object? result)
+    /// <param name="folderPath">Its <see cref="CallContext.FolderPath"/>.</param>
+    public static ReadSample? Of(string subscriber, object? first, object? second, object? result, string? folderPath = null)
     {
+        if (MayBeRespelled(first, second))
+            return null;
+        if (folderPath is not null && result is IReadOnlyList<CollectionInfo> listed)
+        {
+            var withoutFolders = listed.Where(collection => collection.Id is not { Kind: CollectionKind.Photos, Name.Length: > 0 }).ToList();
+            return Of(subscriber, first, second, withoutFolders)! with { OmitsFolders = true };
+        }
+
         return (first, second, result) switch
         {
             (ListRequest list, _, _) => New((result as ItemPage)?.Collection.Sequence ?? 0) with { List = list },
@@ -57,12 +71,20 @@ internal sealed record ReadSample([property: Id(0)] string Subscriber, [property
     /// <summary>Whether a state gives the same response.</summary>
     public bool Matches(SubscriberState state) => state.Sequence >= Position && Digest == DigestOf(AnswerFrom(state), hashesBodies: false);
 
+    // The grain also finds a photo or a folder by another Unicode spelling of its name.
+    private static bool MayBeRespelled(object? first, object? second)
+    {
+        var collection = (first as ListRequest)?.Collection ?? (first as SyncRequest)?.Collection ?? first as CollectionId?;
+        var names = second as IReadOnlyList<ItemName> ?? [];
+        return collection is { Kind: CollectionKind.Photos } folder && !(Ascii.IsValid(folder.Name) && names.All(name => Ascii.IsValid(name.Value)));
+    }
+
     private object? AnswerFrom(SubscriberState state) => this switch
     {
         { List: { } list } => (object?)StateReads.List(state, list),
         { Sync: { } sync } => StateReads.Sync(state, sync),
         { Collection: { } collection, Names: { } names } => StateReads.Get(state, collection, names),
-        _ => StateReads.Collections(state),
+        _ => StateReads.Collections(state, OmitsFolders ? CallContext.NoFolders : null),
     };
 
     // An ETag is a hash of the body. The gateway hashes the body that it got, while the replay uses the stored ETag. That also reveals a wrong stored body.

@@ -1,5 +1,7 @@
 using Orleans.Serialization.Invocation;
+using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Collections;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Items;
 using OrleansPim.Contracts.Sharing;
@@ -66,6 +68,7 @@ internal sealed class CallObserver(ReceiptQueue receipts, ReadSampler reads, Tim
             || method == nameof(ISubscriberGrain.WaitForChangeAsync);
         if (isCohort && Request.Value is { } request)
             request.HasCalledCohort = true;
+        var folderPath = CallContext.Current.FolderPath;
         var (start, sentAt) = (time.GetTimestamp(), time.GetUtcNow());
         CallSignal? outcome = null;
         try
@@ -88,9 +91,13 @@ internal sealed class CallObserver(ReceiptQueue receipts, ReadSampler reads, Tim
         var change = first is SharePass pass && second is ChangeRequest shared ? SharedChanges.Sign(pass, shared) : first as ChangeRequest;
         if (isCohort && change is not null && context.Result is ChangeResult { IsCommitted: true } result)
             receipts.Add(ChangeReceipt.Of(subscriber, change, result.Sequence, sentAt));
-        else if (isCohort && cohort.ComparesReads)
-            reads.Offer(subscriber, method, first, second, context.Result, start);
+        else if (isCohort && cohort.ComparesReads && CanJudge(cohort, context.Result, folderPath))
+            reads.Offer(subscriber, method, first, second, context.Result, folderPath, start);
     }
+
+    // A judge of version 0.6.0 sends no routes, and expects every photo folder in a list of collections.
+    private static bool CanJudge(Cohort cohort, object? result, string? folderPath) =>
+        cohort.Routes is not null || folderPath is null || result is not IReadOnlyList<CollectionInfo>;
 }
 
 /// <summary>What the calls of one HTTP request have shown about it.</summary>

@@ -16,10 +16,10 @@ internal sealed class ReadSampler(TimeProvider time)
     private readonly List<(string Kind, ReadSample Sample, long Since)> _samples = [];
 
     /// <summary>Offers a call that has returned. The arguments are those of <see cref="ReadSample.Of"/>, and the timestamp of the call's start.</summary>
-    public void Offer(string subscriber, string method, object? first, object? second, object? result, long start)
+    public void Offer(string subscriber, string method, object? first, object? second, object? result, string? folderPath, long start)
     {
         var kind = result is SyncPage { Changes.Count: 0 } ? "poll" : method;
-        if (!IsWanted(kind, subscriber) || ReadSample.Of(subscriber, first, second, result) is not { } sample)
+        if (!IsWanted(kind, subscriber) || ReadSample.Of(subscriber, first, second, result, folderPath) is not { } sample)
             return;
         lock (_gate)
         {

@@ -87,7 +87,7 @@ public sealed class GatewayRolloutTests : IAsyncLifetime
 
         await RestartAsync("PROPFIND /dav/calendars");
         Assert.DoesNotContain("/calendar/", await ListHomeAsync(phone), StringComparison.Ordinal);
-        Assert.Equal(RolloutState.Running, (await _admin.GetRolloutAsync(Stop)).State);
+        Assert.True(await _admin.GetRolloutAsync(Stop) is { State: RolloutState.Running, AcceptedRoutes: ["PROPFIND /dav/calendars"] });
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Collections;
 using OrleansPim.Contracts.Identity;
@@ -49,6 +50,24 @@ public sealed class ReadComparisonTests : IAsyncDisposable
             Assert.Equal((samples.Count, 0), await CompareAsync([.. samples]));
         }
     });
+
+    [Theory, InlineData(CallContext.NoFolders), InlineData("other"), InlineData(CallContext.AllFolders + "trip")]
+    public Task List_of_collections_with_only_some_photo_folders_does_not_differ(string folderPath) => GrainScheduler.RunAsync(async () =>
+    {
+        await _cluster.DriveAsync(_world.ProvisionAsync());
+        await ChangeAsync(new CreateCollection { Collection = Folder }, new CreateCollection { Collection = Folder with { Name = "other" } });
+        CallContext.SetFolderPath(folderPath);
+        var listed = await _cluster.DriveAsync(_grain.GetCollectionsAsync(Stop));
+
+        var right = ReadSample.Of("ann", Stop, null, listed, folderPath)!;
+        var wrong = ReadSample.Of("ann", Stop, null, listed.Skip(1).ToList(), folderPath)!;
+
+        Assert.Equal((1, 1), await CompareAsync(right, wrong));
+    });
+
+    [Fact]
+    public void Read_of_a_photo_that_may_have_another_spelling_is_no_sample() =>
+        Assert.Null(ReadSample.Of("ann", Folder, new ItemName[] { new("Zoe\u0308.jpg") }, new Item?[] { null }));
 
     [Fact]
     public Task Each_wrong_response_differs_and_the_writer_keeps_its_leadership() => GrainScheduler.RunAsync(async () =>
