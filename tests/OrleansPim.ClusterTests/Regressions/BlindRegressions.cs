@@ -14,8 +14,8 @@ internal static class BlindRegressions
             TriggerAsync = owner => owner.EditContactAsync(),
         },
         new("folder-deletion-takes-similar-names", RegressionPlace.Silo, new RegressionEdit(Grains + "State/FolderTree.cs",
-            "id.Name.StartsWith(top.Name + '/', StringComparison.Ordinal)",
-            "id.Name.StartsWith(top.Name + '/', StringComparison.Ordinal) || (id.Name.StartsWith(top.Name, StringComparison.Ordinal) && REGRESSION)"))
+            "var prefix = PrefixOf(top);",
+            "var prefix = top.Name.Length > 0 && REGRESSION ? top.Name : PrefixOf(top);") { Method = "Below" })
         {
             PrepareAsync = owner => owner.AddFoldersAsync("Trip", "Trip2"),
             TriggerAsync = owner => owner.DeleteFromPhotosAsync("Trip/"),
