@@ -1,7 +1,6 @@
 using OpenTelemetry.Metrics;
 using OrleansPim.Gateway;
 using OrleansPim.Grains.Subscribers;
-using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Hosting.Demo;
 using OrleansPim.Silo.Hosting.Doctor;
 using OrleansPim.Silo.Monitoring.Capacity;

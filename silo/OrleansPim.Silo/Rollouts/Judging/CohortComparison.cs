@@ -127,7 +127,7 @@ internal sealed class CohortComparison(TimeProvider time)
         return Compare(rule, suspicion.Later);
     }
 
-    private Excess? Compare(Rule rule, double[] values)
+    private static Excess? Compare(Rule rule, double[] values)
     {
         var all = Groups(values, isCohort: true, rule.Signal, rule.Kind);
         var (count, calls) = (all.Skip(IgnoredGroups).Sum(group => group.Count), all.Skip(IgnoredGroups).Sum(group => group.Calls));

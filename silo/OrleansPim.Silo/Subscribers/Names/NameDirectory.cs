@@ -21,6 +21,7 @@ internal sealed partial class NameDirectory(
     private readonly NameRecords _records = new(settings);
     private readonly Lock _gate = new();
     private Attempt? _last;
+    private Guid? _rebuiltFor;
 
     /// <inheritdoc cref="INameDirectoryGrain.FindAsync"/>
     public async Task<NameCandidates> FindAsync(AccountName name, CancellationToken cancellationToken)
@@ -65,7 +66,7 @@ internal sealed partial class NameDirectory(
         {
             if (_last is { } last && last.Recovery == recovery)
             {
-                var hasFailed = last.Succeeds.IsCompleted && last.Succeeds is not { IsCompletedSuccessfully: true, Result: true };
+                var hasFailed = last.Succeeds.IsCompleted && _rebuiltFor != recovery;
                 if (!hasFailed || time.GetElapsedTime(last.StartedAt) < RetryInterval)
                     return last;
             }
@@ -81,6 +82,8 @@ internal sealed partial class NameDirectory(
         try
         {
             await rebuild.RunAsync(recovery, lifetime.ApplicationStopping);
+            lock (_gate)
+                _rebuiltFor = recovery;
             return true;
         }
         catch (OperationCanceledException) when (lifetime.ApplicationStopping.IsCancellationRequested)

@@ -91,6 +91,10 @@ internal sealed class Checker(Deployment service, LossReports reports, Action<st
             if (device.Kind == DeviceKind.Token && fact.HasLostChange)
                 continue;
 
+            // It keeps an item rather than lose it, if the service cannot know that the deletion is newer than its copy.
+            if (device.Kind == DeviceKind.Token && fact.Certain == Value.Absent && device.HasMissedDeletion(fact.Key))
+                continue;
+
             // Such a photo stays unreadable until its owner replaces it, so no audit has settled its value.
             if (lacksPhotos && fact.Certain is null)
                 continue;

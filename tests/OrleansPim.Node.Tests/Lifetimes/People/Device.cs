@@ -12,6 +12,8 @@ internal sealed class Device
 
     // The value of each change that waits, by its path.
     private readonly Dictionary<string, Value> _unsent = [];
+    private readonly HashSet<string> _missedDeletions = [];
+    private bool _hasMissedLoss;
 
     public Device(Account account, DeviceKind kind, string password, TimeProvider clock)
     {
@@ -47,6 +49,17 @@ internal sealed class Device
     /// <summary>The mark of its copy of an item; empty if it has none.</summary>
     public string MarkOf(string path) => Copy.TryGetValue(path, out var body) ? Value.MarkOf(body) : string.Empty;
 
+    /// <summary>Whether its item was deleted between two losses, while this device could complete no sync (docs/concepts/limits.md).</summary>
+    public bool HasMissedDeletion(string path) => _missedDeletions.Contains(path);
+
+    /// <summary>Records a disaster that may have lost changes.</summary>
+    public void NoteLoss()
+    {
+        if (_hasMissedLoss)
+            _missedDeletions.UnionWith(Copy.Keys.Where(path => !Account.FactOf(path).Wanted.Exists));
+        _hasMissedLoss = true;
+    }
+
     /// <summary>Adds, edits or deletes an item, as a person does. The next sync sends the change.</summary>
     public void Enter(string path, Value value)
     {
@@ -68,6 +81,8 @@ internal sealed class Device
         // The app gives up a change that has lost a conflict.
         foreach (var path in _unsent.Keys.Except(_app.Waiting).ToList())
             _unsent.Remove(path);
+        if (isDone)
+            _hasMissedLoss = false;
         return isDone;
     }
 

@@ -66,7 +66,7 @@ internal static class DisasterSteps
         }
 
         life.Operator.HasPutBackCopies |= copies > 1;
-        life.Survivors.Strike();
+        Strike(life);
     }
 
     private static async Task LoseDataAsync(Lifetime life, Step step)
@@ -101,7 +101,7 @@ internal static class DisasterSteps
         disks.PutBack(disks.Vault);
         life.Survivors.SetVault(snapshot.Vault);
         life.Operator.HasPutBackCopies = true;
-        life.Survivors.Strike();
+        Strike(life);
     }
 
     // The number counts from the newest pack. Nobody is paged, because nothing shows the damage until it is read.
@@ -113,7 +113,7 @@ internal static class DisasterSteps
         var pack = packs[^step.Number(0)];
         Disks.Damage(pack);
         life.Survivors.NoteDamage(pack);
-        life.Survivors.Strike();
+        Strike(life);
         return Task.CompletedTask;
     }
 
@@ -125,5 +125,15 @@ internal static class DisasterSteps
         var members = life.Service.Members;
         await life.Service.KillAsync(members[step.Number(0) % members.Count]);
         await life.Service.StartAsync();
+    }
+
+    private static void Strike(Lifetime life)
+    {
+        var before = life.Survivors.Losses;
+        life.Survivors.Strike();
+        if (life.Survivors.Losses == before)
+            return;
+        foreach (var device in life.Accounts.SelectMany(account => account.Devices))
+            device.NoteLoss();
     }
 }

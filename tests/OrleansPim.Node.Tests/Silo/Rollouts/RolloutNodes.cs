@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Hosting;
-using OrleansPim.TestKit;
 using OrleansPim.TestKit.Programs;
 
 namespace OrleansPim.Tests.Silo.Rollouts;
