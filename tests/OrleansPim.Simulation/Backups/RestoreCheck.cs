@@ -43,7 +43,9 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
             return;
         }
 
-        if (account.State is null && ledger is not null)
+        // The restore reserves an erased id by one new entry, which has nothing else.
+        var isReserved = ledger?.Committed is { Sequence: 1, Stored: { Deletion.IsErased: true, Profile: null }, Collections.Count: 0, Devices.Count: 0 };
+        if (account.State is null && ledger is not null && !isReserved)
             throw new Violation("resurrection", $"{_id} was erased, and is back after the restore.");
         if (account.State is null)
             return;
