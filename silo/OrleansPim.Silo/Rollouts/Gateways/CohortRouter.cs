@@ -26,13 +26,15 @@ internal sealed class CohortRouter(
     /// <summary>The comparisons that run at once, and the bytes of their bodies.</summary>
     private const int MaximumComparisons = 32, MaximumBufferedBytes = 48 * 1024 * 1024;
 
-    /// <summary>The sample after the first step.</summary>
-    private const int SamplesPerSecond = 10;
+    /// <summary>The sample after the first step. Each route has its own, so that polls do not displace a rare change.</summary>
+    private const int SamplesPerSecond = 5;
+
+    private const int MaximumRoutes = 256;
 
     private const int MaximumDifferences = 16;
 
     private readonly TaskCompletionSource _firstReport = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly KeyedCounter<bool> _samples = new(TimeSpan.FromSeconds(1), capacity: 1, time);
+    private readonly KeyedCounter<string> _samples = new(TimeSpan.FromSeconds(1), MaximumRoutes, time);
     private readonly ConcurrentDictionary<RequestDifference, bool> _differences = new();
     private readonly UnansweredRoutes _unanswered = new(time);
     private readonly Lock _gate = new();
@@ -144,7 +146,7 @@ internal sealed class CohortRouter(
         var peer = InOrder(routes.Peers, subscriber.Value).First();
         var route = RouteOf(http);
         var isIntended = routes.Accepted.Contains(route) || peer.Intended.Contains(route);
-        var isSampled = !isIntended && (routes.ComparesAll || _samples.TryTake(true, SamplesPerSecond));
+        var isSampled = !isIntended && (routes.ComparesAll || _samples.TryTake(route, SamplesPerSecond));
         var length = FindComparableLength(http);
         var isReserved = isSampled && length is not null && TryReserve(length.Value);
         try
