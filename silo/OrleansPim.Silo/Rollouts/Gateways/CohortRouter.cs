@@ -151,7 +151,9 @@ internal sealed class CohortRouter(
         var isReserved = isSampled && length is not null && TryReserve(length.Value);
         try
         {
-            var result = isReserved ? await CompareAsync(http, length!.Value, peer) : new Comparison(Verdict.Unknown);
+            var result = new Comparison(Verdict.Unknown);
+            if (isReserved)
+                result = await CompareAsync(http, length!.Value, peer);
             Record(result, cohort, route, subscriber);
             var needsComparison = routes.ComparesAll && !isIntended;
             var staysHere = result.Verdict is Verdict.Different or Verdict.Unanswered || (result.Verdict == Verdict.Unknown && needsComparison);
@@ -193,7 +195,9 @@ internal sealed class CohortRouter(
         try
         {
             var body = await BufferAsync(http, length);
-            return self.Describe() is { } own ? await comparison.RunAsync(http, body, own, peer) : new Comparison(Verdict.Unknown);
+            if (self.Describe() is not { } own)
+                return new Comparison(Verdict.Unknown);
+            return await comparison.RunAsync(http, body, own, peer);
         }
         finally
         {

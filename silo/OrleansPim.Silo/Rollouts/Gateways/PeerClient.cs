@@ -106,7 +106,9 @@ internal sealed partial class PeerClient : IDisposable
         try
         {
             using var response = await _http.SendAsync(request, stop.Token);
-            return response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<TrialResult>(stop.Token) : null;
+            if (!response.IsSuccessStatusCode)
+                return null;
+            return await response.Content.ReadFromJsonAsync<TrialResult>(stop.Token);
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or JsonException or OperationCanceledException)
         {

@@ -53,8 +53,12 @@ internal sealed class AccountNumbers(PimClient client, AccountControl control, N
     /// <exception cref="UnavailableException">That cannot be determined now.</exception>
     public async Task RequireFreeNameAsync(SubscriberId id, CancellationToken cancellationToken)
     {
-        var holder = PhoneNumbers.IsValid(id.Value) ? await FindRecordedHolderAsync(id, cancellationToken) : await FindConfirmerAsync(id, cancellationToken);
-        if (holder is null || holder == id || await client.Operator.FindAsync(id, ReadConsistency.Linearizable, cancellationToken) is not null)
+        var search = PhoneNumbers.IsValid(id.Value) ? FindRecordedHolderAsync(id, cancellationToken) : FindConfirmerAsync(id, cancellationToken);
+        var holder = await search;
+        if (holder is null || holder == id)
+            return;
+        var existing = await client.Operator.FindAsync(id, ReadConsistency.Linearizable, cancellationToken);
+        if (existing is not null)
             return;
         throw new InvalidException(
             InvalidReason.SubscriberId, $"The id {id} is the number or the confirmed address of the account {holder}. Choose another id.");
@@ -118,8 +122,12 @@ internal sealed class AccountNumbers(PimClient client, AccountControl control, N
     }
 
     /// <summary>Returns the account that has the number of this one; <see langword="null"/> if there is none.</summary>
-    public async Task<SubscriberInfo?> FindOwnerAsync(SubscriberInfo account, CancellationToken cancellationToken) =>
-        SubscriberId.TryParse(RecycledNumbers.NumberOf(account), out var number) ? await client.FindByNumberAsync(number, cancellationToken) : null;
+    public async Task<SubscriberInfo?> FindOwnerAsync(SubscriberInfo account, CancellationToken cancellationToken)
+    {
+        if (!SubscriberId.TryParse(RecycledNumbers.NumberOf(account), out var number))
+            return null;
+        return await client.FindByNumberAsync(number, cancellationToken);
+    }
 
     /// <summary>Gives a recycled number back to an account.</summary>
     /// <exception cref="InvalidException">The number's owner is not deleted.</exception>

@@ -76,7 +76,8 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
                 ? new Step("return the account", () => client.Operator.Subscriber(id).ReturnAccountAsync(stop))
                 : null,
             AccountOrderKinds.Number when before.Number is { } number => WithUnlinking(await PlanNumberAsync(account, number, stop), account, before, stop),
-            AccountOrderKinds.Number => account.IsRecycled && !before.IsRecycled ? await PlanReclaimAsync(account, first, stop) : null,
+            AccountOrderKinds.Number when account.IsRecycled && !before.IsRecycled => await PlanReclaimAsync(account, first, stop),
+            AccountOrderKinds.Number => null,
             _ when first is { Kind: AccountOrderKinds.SuspendDevice, Device: { } label } =>
                 (await store.ReadAsync(stop)).Any(one => one.Subscriber == id.Value && one.Device == label && one.By == first.By && one.Since >= first.At)
                     ? new Step($"resume the device {label}", () => control.SetDeviceAsync(id, new DeviceId(label), by: null, stop))
