@@ -7,16 +7,12 @@ using OrleansPim.Replication;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
-using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Client.Testing;
 
 /// <summary>Three regions in memory that always vote, and the grains on them.</summary>
 internal sealed class MemoryRegions
 {
-    private const int Count = 3;
-    private static readonly Guid Deployment = new("6d656d6f-7279-4000-8000-000000000000");
-
     private readonly TimeProvider _time;
     private readonly LedgerSettings _settings;
     private readonly GrainInstruments _instruments;
@@ -25,7 +21,7 @@ internal sealed class MemoryRegions
     {
         _time = time;
         var ids = new RandomIdSource();
-        var regions = new RegionSet([.. Enumerable.Range(0, Count).Select(index => NewRegion(index, ids))]) { Format = FormatLevel.Newest };
+        var regions = MemoryRegionStore.NewRegions(FormatLevel.Newest, ids);
         _settings = new LedgerSettings(regions, ids, time, new RegisterOptions(), new LedgerOptions(), "in-memory", NullLogger.Instance);
         _instruments = new GrainInstruments(meters);
     }
@@ -34,13 +30,4 @@ internal sealed class MemoryRegions
 
     public SubscriberGrain NewGrain(SubscriberId id, Func<SubscriberId, ISubscriberGrain> findSubscriber) =>
         new(id, _settings, _instruments, new NoWitness(), new MembershipWatch(_time), services: new SiloServices { FindSubscriber = findSubscriber });
-
-    private static Region NewRegion(int index, RandomIdSource ids)
-    {
-        var incarnation = new StoreIncarnation(ids.NextId());
-        var name = new RegionName($"memory-{index}");
-        var region = new Region(name, new MemoryRegionStore(new StoreMarker(Deployment, name, incarnation)), new RecordSeals([]));
-        region.Judge(RegionStanding.Voting(incarnation));
-        return region;
-    }
 }

@@ -17,7 +17,7 @@ internal static class RolloutTable
         }
 
         if (report.AcceptedRoutes.Count > 0)
-            printer.Line($"Not compared between the gateways: {string.Join(", ", report.AcceptedRoutes)}.");
+            printer.Line($"Not compared between the versions: {string.Join(", ", report.AcceptedRoutes)}.");
         foreach (var (version, count) in report.Silos.OrderBy(silos => silos.Key, StringComparer.Ordinal))
             printer.Line($"Silos of version {version}: {count}.");
         if (report.Evidence is { } evidence)
@@ -51,6 +51,8 @@ internal static class RolloutTable
         printer.Line(Text($"Changes of the cohort compared with their ledger entries: {evidence.Checked:N0}; not compared: {evidence.Unchecked:N0}."));
         if (evidence.Reads is { } reads)
             printer.Line(Text($"Reads of the cohort compared with an old silo's answer: {reads:N0}."));
+        if (evidence.Decisions is { } decisions)
+            printer.Line(Text($"Changes that an old silo has decided again: {decisions:N0}."));
         if (evidence.GatewayRequests is { } requests)
             printer.Line(Text($"Requests of new gateways compared with those of old ones: {requests:N0}."));
     }
@@ -58,7 +60,11 @@ internal static class RolloutTable
     private static void PrintDamage(Printer printer, RolloutReport report)
     {
         if (report.Affected.Count > 0)
-            printer.Line($"Affected subscribers: {string.Join(", ", report.Affected)}. Their changes are stored again as their devices sent them.");
+        {
+            var repair = report.Damaged.Count > 0 ? " Their changes are stored again as their devices sent them." : string.Empty;
+            printer.Line($"Affected subscribers: {string.Join(", ", report.Affected)}.{repair}");
+        }
+
         if (report.Unrepaired.Count > 0)
         {
             printer.Line($"WARNING: a change of these subscribers could NOT be stored again so far: {string.Join(", ", report.Unrepaired)}. "

@@ -113,6 +113,18 @@ public sealed record CallContext
     /// <summary>Separates the rest of the calling <see langword="async"/> method from the call that has started it.</summary>
     public static void Clear() => RequestContext.Clear();
 
+    /// <summary>Returns the members of the current flow's context as they travel, including those that only another version knows.</summary>
+    internal static Dictionary<string, object> Export() =>
+        RequestContext.Entries.Where(entry => entry.Key.StartsWith("pim.", StringComparison.Ordinal)).ToDictionary();
+
+    /// <summary>Replaces the context with a result of <see cref="Export"/>, until the calling <see langword="async"/> method returns.</summary>
+    internal static void Import(Dictionary<string, object> members)
+    {
+        Clear();
+        foreach (var (key, value) in members)
+            RequestContext.Set(key, value);
+    }
+
     /// <summary>Makes this the context of all later calls of the calling <see langword="async"/> method, until that method returns.</summary>
     public void Enter()
     {

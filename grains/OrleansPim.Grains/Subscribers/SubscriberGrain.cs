@@ -16,6 +16,7 @@ using OrleansPim.Grains.Push;
 using OrleansPim.Grains.Scheduling;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.Sync;
+using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Ledger;
@@ -108,6 +109,12 @@ internal sealed partial class SubscriberGrain
 
     /// <inheritdoc cref="OutboxDelivery.Idle"/>
     internal Task Deliveries => _scheduler.Delivery.Idle;
+
+    /// <summary>The committed head; <see langword="null"/> if the ledger is not in memory.</summary>
+    internal LedgerHead? Head => _ledger.Loader.Current?.Head;
+
+    /// <summary>The work that outlasts the calls, such as deliveries.</summary>
+    internal BackgroundWork Background => _ledger.Blobs.Blobs.Background;
 
     private Pin Pin => _ledger.Hold is { IsProven: true } hold
         ? (_ledger.Marks.HasOnlyCopy(hold) ? Pin.Mark : Pin.Hold)

@@ -112,4 +112,7 @@ internal static class Features
 
     /// <summary>The entry that reduces an account to its id. It cannot read the mutation.</summary>
     public const FormatLevel ErasedAccounts = FormatLevel.Version7;
+
+    /// <summary>A new silo's trials of calls. As the judge of a rollout, it could not run them.</summary>
+    public const FormatLevel DecisionTrials = FormatLevel.Version7;
 }

@@ -1,7 +1,7 @@
 namespace OrleansPim.Silo.Rollouts;
 
 /// <summary>The routes on which this version differs from the previous release on purpose. A rollout does not compare them.</summary>
-/// <remarks>Write each as a stopped rollout names it, such as <c>REPORT /dav/calendars</c>. Empty the list after a release.</remarks>
+/// <remarks>Write each as a stopped rollout names it, such as <c>REPORT /dav/calendars</c> or <c>CALL /Undo</c>. Empty the list after a release.</remarks>
 internal static class IntendedDifferences
 {
     public static string[] Routes { get; } = [];

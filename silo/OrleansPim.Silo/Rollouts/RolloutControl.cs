@@ -60,6 +60,7 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, Kno
                 {
                     Reads = findings.Reads,
                     GatewayRequests = findings.GatewayRequests,
+                    Decisions = findings.Decisions,
                 },
                 MissingEvidence = report.State == RolloutState.Running ? [.. StepEvidence.FindMissing(findings, watch.Plan)] : [],
             };

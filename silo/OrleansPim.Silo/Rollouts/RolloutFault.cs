@@ -1,3 +1,5 @@
+using OrleansPim.Silo.Rollouts.Trials;
+
 namespace OrleansPim.Silo.Rollouts;
 
 /// <summary>A reason to stop a rollout.</summary>
@@ -32,6 +34,15 @@ internal sealed record RolloutFault(string Reason)
     {
         Subscriber = difference.Subscriber,
         Misled = wereAllCompared ? MisledDevices.None : MisledDevices.Cohort,
+    };
+
+    // The call has taken effect, and so may others that were not in the sample.
+    public static RolloutFault OfDecision(string subscriber, string route, string path) => new(
+        $"A new silo decides {route} differently from the old version, in {CallValues.WithoutIndexes(path)}. "
+        + $"If that is intended, abort the rollout, and start it with --accept '{route}'.")
+    {
+        Subscriber = subscriber,
+        Misled = MisledDevices.Cohort,
     };
 
     // Only a sample of the reads is compared, so the fault may have reached anybody in the cohort.

@@ -1,4 +1,5 @@
 using Orleans.Configuration;
+using OrleansPim.Silo.Rollouts.Decisions;
 using OrleansPim.Silo.Rollouts.Gateways;
 using OrleansPim.Silo.Rollouts.Observing;
 using OrleansPim.Silo.Rollouts.Repair;
@@ -16,7 +17,9 @@ internal static class RolloutServiceCollectionExtensions
         services.AddSingleton<RolloutStore>().AddSingleton<RolloutControl>().AddSingleton<RolloutInstruments>();
         services.AddSingleton<RequestRepair>();
         services.AddHostedService(node => node.GetRequiredService<RolloutInstruments>());
-        services.AddPeriodicJob<RolloutWatch>().AddPeriodicJob<OwnCheckWatch>();
+        services.AddSingleton<CallSampler>().AddSingleton<IIncomingGrainCallFilter>(node => node.GetRequiredService<CallSampler>());
+        services.AddSingleton<DecisionTrials>();
+        services.AddPeriodicJob<RolloutWatch>().AddPeriodicJob<OwnCheckWatch>().AddPeriodicJob<DecisionComparison>();
     }
 
     public static void AddGatewayRollouts(this IServiceCollection services)

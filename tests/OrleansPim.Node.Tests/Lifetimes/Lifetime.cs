@@ -52,8 +52,10 @@ internal sealed class Lifetime : IAsyncDisposable
     public DateTimeOffset Now => Service.Clock.GetUtcNow();
 
     /// <summary>Runs a script, and then ends all that it has left open.</summary>
+    /// <param name="script">The script.</param>
+    /// <param name="around">Runs the steps and the end, which it gets, with its own work before and after them.</param>
     /// <returns><see langword="null"/> if no rule was broken.</returns>
-    public static async Task<Failure?> RunAsync(Script script)
+    public static async Task<Failure?> RunAsync(Script script, Func<Lifetime, Func<Task>, Task>? around = null)
     {
         await using var life = new Lifetime(script.IsCluster);
         try
@@ -63,10 +65,7 @@ internal sealed class Lifetime : IAsyncDisposable
             // The manual gives the operator of a cluster the silos' settings.
             if (script.IsCluster)
                 life.Service.ShareSettings();
-            foreach (var step in script.Steps)
-                await life.TakeAsync(step);
-            life.Log("> the end");
-            await Ending.RunAsync(life);
+            await (around?.Invoke(life, () => life.LiveAsync(script)) ?? life.LiveAsync(script));
             return null;
         }
         catch (Exception exception)
@@ -100,6 +99,14 @@ internal sealed class Lifetime : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => Service.DisposeAsync();
+
+    private async Task LiveAsync(Script script)
+    {
+        foreach (var step in script.Steps)
+            await TakeAsync(step);
+        Log("> the end");
+        await Ending.RunAsync(this);
+    }
 
     private async Task TakeAsync(Step step)
     {

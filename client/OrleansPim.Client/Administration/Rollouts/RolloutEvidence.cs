@@ -12,4 +12,7 @@ public sealed record RolloutEvidence(RolloutCallFigures Cohort, RolloutCallFigur
 
     /// <summary>Gets the requests of new gateways that were compared with those of old ones, or <see langword="null"/> if no new gateway reports.</summary>
     public long? GatewayRequests { get; init; }
+
+    /// <summary>Gets the changing calls of new silos that an old one has decided again, or <see langword="null"/> if the old version cannot.</summary>
+    public long? Decisions { get; init; }
 }

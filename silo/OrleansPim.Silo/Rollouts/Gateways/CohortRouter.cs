@@ -7,6 +7,7 @@ using OrleansPim.Gateway;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Silo.Rollouts.Observing;
+using OrleansPim.Silo.Rollouts.Trials;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Rollouts.Gateways;
@@ -220,7 +221,7 @@ internal sealed class CohortRouter(
         // This gateway passes nothing more, even before the judge has stored the stop.
         lock (_gate)
             _stoppedRollout = cohort.Rollout;
-        var part = isBroken ? "the availability (503, 429 or no answer)" : result.Part;
+        var part = isBroken ? "the availability (503, 429 or no answer)" : ResponseValues.PartOf(result.Path);
         if (_differences.Count < MaximumDifferences)
             _differences.TryAdd(new RequestDifference(cohort.Rollout, route, subscriber.Value, part), true);
     }

@@ -1,16 +1,11 @@
 using OrleansPim.Client;
+using OrleansPim.Silo.Rollouts.Trials;
 
 namespace OrleansPim.Silo.Rollouts.Gateways;
 
 /// <summary>Compares what the old and the new gateway would do with one request, by a trial in each. Thread-safe.</summary>
-/// <remarks>
-/// A value that differs between two trials of the old version is random, or has met a concurrent change, and does not count. A difference is confirmed
-/// only if the same value differs in every round.
-/// </remarks>
 internal sealed class RequestComparison(PeerClient peers, TimeProvider time)
 {
-    private const int Rounds = 3;
-
     private readonly RequestIdSource _ids = new();
 
     public async Task<Comparison> RunAsync(HttpContext http, byte[] body, GatewayPeer old, GatewayPeer next)
@@ -21,30 +16,24 @@ internal sealed class RequestComparison(PeerClient peers, TimeProvider time)
         // An asset of the new version's pages, or a route that the old version lacks.
         if (first is { IsComparable: true, HasCalled: false })
             return new Comparison(Verdict.WithoutData);
-        var expected = ValuesOf(first, isOld: true);
-        HashSet<string>? differing = null;
-        for (var round = 0; round < Rounds; round++)
+        TrialResult? lastNew = null;
+        var comparison = await TrialComparison.RunAsync(TryOldAsync, TryNewAsync);
+        var isExcused = comparison.Verdict == Verdict.Unanswered && !HasFailed(lastNew);
+        return isExcused ? new Comparison(Verdict.Unknown) : comparison;
+
+        async Task<Dictionary<string, string>?> TryOldAsync(int round)
         {
-            if (expected is null)
-                return new Comparison(Verdict.Unknown);
-            var result = await peers.TryAsync(http, body, next, terms);
-            if (ValuesOf(result, isOld: false) is not { } actual)
-                return new Comparison(HasFailed(result) ? Verdict.Unanswered : Verdict.Unknown);
-            var paths = expected.Keys.Where(path => actual.GetValueOrDefault(path) != expected[path]).ToList();
-            if (paths.Count == 0)
-                return new Comparison(Verdict.Same);
-            if (ValuesOf(await peers.TryAsync(http, body, old, terms), isOld: true) is not { } again)
-                return new Comparison(Verdict.Unknown);
-            paths.RemoveAll(path => again.GetValueOrDefault(path) != expected[path] || differing?.Contains(path) == false);
-            if (paths.Count == 0)
-                return new Comparison(Verdict.Same);
-            if (round == Rounds - 1)
-                return new Comparison(Verdict.Different) { Part = ResponseValues.PartOf(paths[0]) };
-            differing = [.. paths];
-            expected = again;
+            if (round == 0)
+                return ValuesOf(first, isOld: true);
+            var again = await peers.TryAsync(http, body, old, terms);
+            return ValuesOf(again, isOld: true);
         }
 
-        return new Comparison(Verdict.Unknown);
+        async Task<Dictionary<string, string>?> TryNewAsync(int round)
+        {
+            lastNew = await peers.TryAsync(http, body, next, terms);
+            return ValuesOf(lastNew, isOld: false);
+        }
     }
 
     private static bool HasFailed(TrialResult? result) =>
@@ -59,27 +48,4 @@ internal sealed class RequestComparison(PeerClient peers, TimeProvider time)
         var isOwnFailure = isOld && result.Status >= StatusCodes.Status500InternalServerError && result.Status != StatusCodes.Status507InsufficientStorage;
         return result.Change is null && (isOfProcess || isOwnFailure) ? null : ResponseValues.Of(result);
     }
-}
-
-/// <summary>The result of a <see cref="RequestComparison"/>.</summary>
-internal sealed record Comparison(Verdict Verdict)
-{
-    /// <summary>What differs, without the subscriber's content.</summary>
-    public string Part { get; init; } = string.Empty;
-}
-
-internal enum Verdict
-{
-    /// <summary>The request cannot be compared, or the old version's trial failed.</summary>
-    Unknown,
-
-    /// <summary>Only the new version's trial failed, or took too long.</summary>
-    Unanswered,
-
-    /// <summary>The old version answers it without calling a subscriber.</summary>
-    WithoutData,
-
-    Same,
-
-    Different,
 }

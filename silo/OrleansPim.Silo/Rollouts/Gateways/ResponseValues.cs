@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Xml;
 using System.Xml.Linq;
+using OrleansPim.Silo.Rollouts.Trials;
 
 namespace OrleansPim.Silo.Rollouts.Gateways;
 

@@ -3,21 +3,14 @@ using Orleans.Concurrency;
 using OrleansPim.Client.Checks;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Content;
-using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Contracts.Sync;
+using OrleansPim.Silo.Rollouts.Trials;
 
 namespace OrleansPim.Silo.Rollouts.Gateways;
 
 /// <summary>Keeps a <see cref="RequestTrial"/> from changing anything: it lets reads pass, and stops the trial at any other call.</summary>
-/// <remarks>A method counts as a read only by the verb that begins its name, so a new one that changes something is stopped by default.</remarks>
 internal sealed class TrialFilter : IOutgoingGrainCallFilter
 {
-    private static readonly string[] ReadingVerbs = ["Authenticate", "Find", "Get", "List", "Preview", "Read", "Sync"];
-
-    /// <summary>Whether a trial may call a method.</summary>
-    public static bool IsRead(string method) => Array.Exists(ReadingVerbs, verb => method.StartsWith(verb, StringComparison.Ordinal));
-
     /// <inheritdoc/>
     public Task Invoke(IOutgoingGrainCallContext context)
     {
@@ -26,11 +19,9 @@ internal sealed class TrialFilter : IOutgoingGrainCallFilter
         trial.NoteCall();
         var method = context.Request.GetMethodName();
         var arguments = Enumerable.Range(0, context.Request.GetArgumentCount()).Select(context.Request.GetArgument).ToList();
-        var waits = method == nameof(ISubscriberGrain.WaitForChangeAsync)
-            || arguments.Exists(argument => argument is SyncRequest { Wait.Ticks: > 0 } or SharedRead { Sync.Wait.Ticks: > 0 });
-        if (waits)
+        if (CallValues.IsLongPoll(method, arguments))
             throw trial.Stop(change: null);
-        if (IsRead(method))
+        if (CallValues.IsRead(method))
             return context.Invoke();
 
         // A chunk changes nothing until a change names it by its hash, and that change is compared.

@@ -90,7 +90,7 @@ internal sealed record TrialTerms(DateTimeOffset Now, Guid Id);
 /// <summary>How a trial ended, as JSON. The previous version reads it, so fields may only be added.</summary>
 /// <param name="IsComparable">False if the request waits, has too long a response, or uses what only one gateway has.</param>
 /// <param name="HasCalled">Whether it called a subscriber.</param>
-/// <param name="Change">The <see cref="CallValues"/> of its first change; <see langword="null"/> if it has a response instead.</param>
+/// <param name="Change">The <see cref="Trials.CallValues"/> of its first change; <see langword="null"/> if it has a response instead.</param>
 /// <param name="Status">The response's status.</param>
 internal sealed record TrialResult(bool IsComparable, bool HasCalled, Dictionary<string, string>? Change, int Status)
 {

@@ -1,3 +1,5 @@
+using OrleansPim.Silo.Rollouts.Decisions;
+
 namespace OrleansPim.Silo.Rollouts.Judging;
 
 /// <summary>Judges the new version of a rollout by what the gateways report, and stops the rollout. A cluster has one, with key 0, on an old silo.</summary>
@@ -26,6 +28,11 @@ internal interface IRolloutJudgeGrain : IGrainWithIntegerKey
     [Alias("Compare")]
     Task CompareAsync(IReadOnlyList<ReadSample> samples, CancellationToken cancellationToken);
 
+    /// <summary>Decides a new silo's call with the old code, without any effect.</summary>
+    /// <returns>The values of the trial; <see langword="null"/> if it is too expensive or has failed.</returns>
+    [Alias("Try")]
+    Task<Dictionary<string, string>?> TryAsync(TrialCall call, CancellationToken cancellationToken);
+
     /// <summary>Returns the counts of the current step.</summary>
     [Alias("GetFindings"), ResponseTimeout("00:00:05")]
     Task<JudgeFindings> GetFindingsAsync(CancellationToken cancellationToken);
@@ -51,4 +58,8 @@ internal sealed record JudgeFindings(
     /// <inheritdoc cref="CohortComparison.IsInDoubt"/>
     [Id(6)]
     public bool IsInDoubt { get; init; }
+
+    /// <summary>The changing calls of new silos that the old code has decided again; <see langword="null"/> if the judge cannot do that.</summary>
+    [Id(7)]
+    public long? Decisions { get; init; }
 }

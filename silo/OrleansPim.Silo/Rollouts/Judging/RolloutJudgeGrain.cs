@@ -1,11 +1,15 @@
 using Orleans.Concurrency;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Processes;
+using OrleansPim.Silo.Rollouts.Decisions;
 using OrleansPim.Silo.Rollouts.Repair;
+using OrleansPim.Silo.Rollouts.Trials;
 
 namespace OrleansPim.Silo.Rollouts.Judging;
 
@@ -14,7 +18,7 @@ namespace OrleansPim.Silo.Rollouts.Judging;
 [Reentrant]
 internal sealed partial class RolloutJudgeGrain(
     RolloutWatch watch, RolloutStore store, RolloutInstruments instruments, RestartHistory restarts, KnownProcesses processes, RequestRepair repair,
-    LedgerSettings ledgers, TimeProvider time, ILogger<RolloutJudgeGrain> logger)
+    DecisionTrials trials, LedgerSettings ledgers, TimeProvider time, ILogger<RolloutJudgeGrain> logger)
     : Grain, IRolloutJudgeGrain, IDisposable
 {
     /// <summary>How long the cohort is still observed after the last new process has gone, so that its crash counts against it.</summary>
@@ -123,8 +127,27 @@ internal sealed partial class RolloutJudgeGrain(
     }
 
     /// <inheritdoc/>
-    public Task<JudgeFindings> GetFindingsAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(StepOf(watch.Plan.Rollout).ToFindings(hasWitness: IsWithin(_oldGatewayAt ?? _activatedAt, MaximumSilence)));
+    public async Task<Dictionary<string, string>?> TryAsync(TrialCall call, CancellationToken cancellationToken)
+    {
+        if (RequireJudge(count: 1) is not { } rollout)
+            return null;
+        var step = StepOf(rollout);
+        var values = await trials.RunAsync(call, cancellationToken);
+        if (values is not null && call.Round == 0 && !CallValues.IsRead(call.Method))
+            step.Decisions++;
+        return values;
+    }
+
+    /// <inheritdoc/>
+    public Task<JudgeFindings> GetFindingsAsync(CancellationToken cancellationToken)
+    {
+        var rollout = watch.Plan.Rollout;
+        var step = StepOf(rollout);
+        var findings = step.ToFindings(hasWitness: IsWithin(_oldGatewayAt ?? _activatedAt, MaximumSilence));
+        var changes = TrialCall.RouteOf(nameof(ISubscriberGrain.ChangeAsync));
+        var expectsDecisions = step.Decisions > 0 || (ledgers.Regions.Allows(Features.DecisionTrials) && !rollout.Accepted.Contains(changes));
+        return Task.FromResult(findings with { Decisions = expectsDecisions ? step.Decisions : null });
+    }
 
     /// <inheritdoc/>
     public void Dispose()

@@ -27,6 +27,9 @@ internal sealed class StepEvidence(Guid rollout, int index, TimeProvider time)
     /// <inheritdoc cref="JudgeFindings.Reads"/>
     public long Reads { get; set; }
 
+    /// <inheritdoc cref="JudgeFindings.Decisions"/>
+    public long Decisions { get; set; }
+
     /// <summary>Lists what a step lacks before it may advance.</summary>
     public static IEnumerable<string> FindMissing(JudgeFindings findings, RolloutPlan plan)
     {
@@ -41,6 +44,7 @@ internal sealed class StepEvidence(Guid rollout, int index, TimeProvider time)
             (plan.Share < 100 ? findings.Calls[4] : null, CohortComparison.MinimumOtherCalls, "calls of other subscribers were observed"),
             (findings.Checked, MinimumChanges, "changes of the cohort were compared"),
             (findings.Reads, MinimumReads, "reads of the cohort were compared"),
+            (findings.Decisions, MinimumChanges, "calls of new silos were decided again by the old version"),
             (findings.GatewayRequests, MinimumCalls, "requests of new gateways were compared"),
         ];
         foreach (var (count, minimum, what) in needs.Where(need => need.Count < need.Minimum))

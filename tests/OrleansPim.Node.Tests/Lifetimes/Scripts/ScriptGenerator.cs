@@ -11,6 +11,9 @@ internal sealed class ScriptGenerator
 
     private static readonly string[] AllNames = ["ann", "bob", "cat", "dan", "eve"];
 
+    // These stop the service to move the clock or to copy its folders.
+    private static readonly string[] Stopping = ["days", "snapshot", "recycle"];
+
     private readonly SeededRandom _random;
     private readonly Dictionary<string, DeviceKind[]> _devices = [];
     private readonly List<string> _joined = [];
@@ -27,6 +30,18 @@ internal sealed class ScriptGenerator
         if (isCluster)
             steps = [.. steps.Select(AddPartition)];
         return new Script(isCluster, [.. steps.SelectMany(NameSteps.Insert)]);
+    }
+
+    /// <summary>Derives a long script for a cluster, with all kinds of steps that stop no process.</summary>
+    public static Script GenerateWithoutStops(int seed, int length)
+    {
+        var generator = new ScriptGenerator(seed);
+        generator.ChooseSteps();
+        var weighted = StepKinds.All.SelectMany(kind => Enumerable.Repeat(kind.Verb, kind.Weight)).ToList();
+        while (generator._steps.Count < length)
+            generator.AddNext(weighted);
+        var steps = generator._steps.Select(PhotoAppSteps.Substitute).SelectMany(NameSteps.Insert);
+        return new Script(IsCluster: true, [.. steps.Where(step => !StepKinds.Find(step.Verb).IsDisaster && !Stopping.Contains(step.Verb))]);
     }
 
     private static Step AddPartition(Step step, int index) =>

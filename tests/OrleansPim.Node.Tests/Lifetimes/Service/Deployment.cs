@@ -6,11 +6,14 @@ using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.Cluster.Placement;
 using OrleansPim.Silo.Faults;
+using OrleansPim.Silo.Rollouts;
+using OrleansPim.Silo.Rollouts.Observing;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Silo.Hosting.Doctor;
+using OrleansPim.Tests.Silo.Rollouts;
 
 namespace OrleansPim.Tests.Lifetimes.Service;
 
@@ -18,6 +21,7 @@ namespace OrleansPim.Tests.Lifetimes.Service;
 internal sealed class Deployment : IAsyncDisposable
 {
     private const string Single = "all", VaultProcess = "vault", FirstSilo = "silo-1", SecondSilo = "silo-2", GatewayProcess = "gateway";
+    private const string NewSilo = "silo-new", NewGateway = "gateway-new";
 
     private static readonly string ClusterToken = new('a', 64);
 
@@ -92,6 +96,21 @@ internal sealed class Deployment : IAsyncDisposable
         _settings["Pim__Vault__RecoveryKeys__0"] = Site.RecoveryKey.Replace(" ", string.Empty, StringComparison.Ordinal);
         await StopAsync(VaultProcess);
         Assert.Null(await StartAsync());
+    }
+
+    /// <summary>Starts a rollout of the same code to all subscribers, with one more silo and gateway. No process may restart afterwards.</summary>
+    public async Task StartRolloutAsync()
+    {
+        (await RunAsync($"pim rollout start {RolloutNodes.Release} --steps 100")).Succeeded();
+        foreach (var member in (string[])[NewSilo, NewGateway])
+        {
+            await LaunchAsync(member);
+            await Eventually.HoldsAsync($"{member} serves", () => _processes[member].IsServing);
+        }
+
+        var calls = _processes[GatewayProcess].Node.Services.GetRequiredService<CallObserver>();
+        await Eventually.HoldsAsync("the gateways know each other", () => calls.Cohort?.Routes is { Peers: [_] });
+        await Eventually.HoldsAsync("the step has begun", () => !Services.GetRequiredService<RolloutWatch>().Plan.IsSettling);
     }
 
     /// <summary>Exports the processes' settings in the operator's shell.</summary>
@@ -211,6 +230,8 @@ internal sealed class Deployment : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await StopAsync(NewGateway);
+        await StopAsync(NewSilo);
         await StopAsync();
         await Site.DisposeAsync();
     }
@@ -269,7 +290,13 @@ internal sealed class Deployment : IAsyncDisposable
         _vaultAddress ??= $"http://127.0.0.1:{FreePort.Take()}";
         if (member is VaultProcess)
             settings["Pim__Admin__Url"] = _vaultAddress;
-        if (member is not (FirstSilo or SecondSilo))
+        if (member is NewSilo or NewGateway)
+        {
+            settings["Pim__Faults__Allowed"] = "true";
+            settings["Pim__Faults__Release"] = "good";
+        }
+
+        if (member is not (FirstSilo or SecondSilo or NewSilo))
             return settings;
         settings["Pim__Vault__Url"] = _vaultAddress;
 

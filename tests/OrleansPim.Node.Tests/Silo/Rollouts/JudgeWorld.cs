@@ -1,11 +1,15 @@
 using System.Collections.Immutable;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
+using Orleans.Serialization;
 using OrleansPim.Clustering.Documents;
+using OrleansPim.Grains.Hosting;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Rollouts;
+using OrleansPim.Silo.Rollouts.Decisions;
 using OrleansPim.Silo.Rollouts.Judging;
 using OrleansPim.Silo.Rollouts.Repair;
 using OrleansPim.Silo.Webhooks;
@@ -20,6 +24,8 @@ namespace OrleansPim.Tests.Silo.Rollouts;
 internal sealed class JudgeWorld : IDisposable
 {
     private readonly TestMeters _meters = new();
+    private readonly ServiceProvider _services = new ServiceCollection().AddSerializer().BuildServiceProvider();
+    private readonly DecisionTrials _trials;
 
     public JudgeWorld()
     {
@@ -30,8 +36,10 @@ internal sealed class JudgeWorld : IDisposable
         var old = new SubscriberWorld(Cluster, Cluster.NewProcess(), release: Old);
         Webhooks = new WebhookQueue(Cluster.Ids, Cluster.Time);
         var repair = new RequestRepair(old.Ledger.Settings, old.Ledger.Instruments, new NoWitness(), old.Silos, Webhooks);
+        var serializer = _services.GetRequiredService<Serializer>();
+        _trials = new DecisionTrials(old.Ledger.Settings, serializer, Options.Create(new PimGrainsOptions()), _services, NullLogger<DecisionTrials>.Instance);
         Judge = new RolloutJudgeGrain(
-            Watch, Store, new RolloutInstruments(Watch, _meters), Restarts, Processes, repair, old.Ledger.Settings, Cluster.Time,
+            Watch, Store, new RolloutInstruments(Watch, _meters), Restarts, Processes, repair, _trials, old.Ledger.Settings, Cluster.Time,
             NullLogger<RolloutJudgeGrain>.Instance);
     }
 
@@ -68,6 +76,8 @@ internal sealed class JudgeWorld : IDisposable
     {
         Judge.Dispose();
         Watch.Dispose();
+        _trials.Dispose();
+        _services.Dispose();
         _meters.Dispose();
     }
 }

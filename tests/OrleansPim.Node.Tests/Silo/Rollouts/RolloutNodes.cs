@@ -19,6 +19,9 @@ internal sealed class RolloutNodes : IAsyncDisposable
     private readonly List<PimNode> _nodes = [];
     private readonly List<HttpClient> _clients = [];
 
+    /// <summary>The settings of all nodes.</summary>
+    public string[] Shared { get; set; } = [];
+
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     public async Task InitializeRegionsAsync()
@@ -62,7 +65,7 @@ internal sealed class RolloutNodes : IAsyncDisposable
         [
             $"--Pim:Role={role}", $"--Pim:DataPath={_folder.Path}", $"--Pim:Admin:Token={Token}", "--Pim:Gateway:Url=http://127.0.0.1:0",
             "--Pim:Admin:Url=http://127.0.0.1:0", "--Pim:Silo:Port=0", "--Pim:Silo:GatewayPort=0", "--Logging:LogLevel:Default=Warning",
-            .. PatientTimeouts.Arguments, .. settings,
+            .. PatientTimeouts.Arguments, .. Shared, .. settings,
         ],
         TextWriter.Null,
         replace: replace);

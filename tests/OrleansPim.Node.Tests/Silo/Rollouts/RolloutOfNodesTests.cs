@@ -41,7 +41,7 @@ public sealed class RolloutOfNodesTests : IAsyncDisposable
             report = await admin.GetRolloutAsync(Stop);
             return report.MissingEvidence.Count == 0 && hosted.All.Count() == cohort.Count;
         }, () => string.Join(' ', report.MissingEvidence));
-        Assert.True(report is { State: RolloutState.Running, Evidence: { Reads: > 0, GatewayRequests: > 0 } }, report.Describe());
+        Assert.True(report is { State: RolloutState.Running, Evidence: { Reads: > 0, GatewayRequests: > 0, Decisions: > 0 } }, report.Describe());
         Assert.Equal(2, (await admin.AdvanceRolloutAsync(Stop)).Step);
         await Assert.ThrowsAsync<AdministrationException>(() => admin.AdvanceRolloutAsync(Stop));
 

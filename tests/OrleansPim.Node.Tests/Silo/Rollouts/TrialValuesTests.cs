@@ -4,6 +4,7 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Rollouts.Gateways;
+using OrleansPim.Silo.Rollouts.Trials;
 using OrleansPim.Tests.Grains.State;
 
 namespace OrleansPim.Tests.Silo.Rollouts;
@@ -63,7 +64,7 @@ public sealed class TrialValuesTests
         Type[] grains = [typeof(ISubscriberGrain), .. typeof(ISubscriberGrain).GetInterfaces(), typeof(IAppSignInGrain)];
         var methods = grains.SelectMany(grain => grain.GetMethods()).Select(method => method.Name);
 
-        var reads = methods.Where(TrialFilter.IsRead).Select(name => name[..^"Async".Length]);
+        var reads = methods.Where(CallValues.IsRead).Select(name => name[..^"Async".Length]);
 
         Assert.Empty(reads.Except(known.Split(' ')));
     }
