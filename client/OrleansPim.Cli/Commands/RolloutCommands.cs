@@ -38,7 +38,11 @@ internal static class RolloutCommands
             CustomParser = ReadSteps,
         };
         var subscribers = new Option<string[]>("--subscriber") { Description = "A subscriber that is in every cohort. Repeatable.", HelpName = "ID" };
-        var accepted = new Option<string[]>("--accept") { Description = "A route on which the new version may differ. Repeatable.", HelpName = "ROUTE" };
+        var accepted = new Option<string[]>("--accept")
+        {
+            Description = "A route or a call in which the new version may differ, as a stop has named it. Repeatable.",
+            HelpName = "ROUTE",
+        };
         var command = new Command("start", "Start a rollout, before the first process of the new version starts.") { version, steps, subscribers, accepted };
         context.SetAction(
             command,

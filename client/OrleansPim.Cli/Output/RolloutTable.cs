@@ -28,7 +28,7 @@ internal static class RolloutTable
             printer.Line($"PROBLEM: {problem}");
         PrintDamage(printer, report);
         if (report.RevertCommands.Count > 0 || report.ResyncCommand is not null)
-            printer.Line("This list stays after the repair, which is done once these commands have exited with 0. To see who ran them: pim audit list");
+            printer.Line("These commands stay listed after they have run. To see who ran them: pim audit list");
         if (NextStep(report) is { } step)
             printer.Hint(step);
     }
@@ -79,7 +79,7 @@ internal static class RolloutTable
         }
         else if (report.Reason is not null)
         {
-            printer.Line("No damaged entry was found, so there is nothing to revert.");
+            printer.Line("The checks found no entry that pim release revert would repair.");
         }
 
         if (report.ResyncCommand is { } resync)

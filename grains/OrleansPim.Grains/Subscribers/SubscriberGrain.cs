@@ -223,6 +223,9 @@ internal sealed partial class SubscriberGrain
         return _ledger.DisposeAsync();
     }
 
+    /// <summary>Stops a restore that continues without its caller. Any thread may call this.</summary>
+    internal void EndRestores() => _restores.End();
+
     private static async Task<T> RunRevocationAsync<T>(Func<Task<T>> call)
     {
         CallContext.RaisePurpose(CallPurpose.Revocation);

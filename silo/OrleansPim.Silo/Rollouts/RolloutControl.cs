@@ -5,6 +5,7 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication;
 using OrleansPim.Silo.Processes;
+using OrleansPim.Silo.Rollouts.Decisions;
 using OrleansPim.Silo.Rollouts.Judging;
 
 namespace OrleansPim.Silo.Rollouts;
@@ -33,6 +34,8 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, Kno
 
         if (request.AcceptedRoutes is not { Count: <= MaximumAccepted } routes || !routes.All(IsRoute))
             throw Invalid($"A rollout accepts up to {MaximumAccepted} routes. Write each as a stop has named it, such as 'REPORT /dav/calendars'.");
+        if (routes.FirstOrDefault(TrialCall.IsUnknownRoute) is { } unknown)
+            throw Invalid($"Subscribers have no call '{unknown}'. Copy it from the reason of the stop.");
         return request.Subscribers is { Count: <= RolloutRequest.MaximumSubscribers } listed
             ? request with { Subscribers = [.. listed.Select(id => SubscriberId.Parse(id).Value).Distinct()] }
             : throw Invalid($"A rollout can list at most {RolloutRequest.MaximumSubscribers} subscribers.");

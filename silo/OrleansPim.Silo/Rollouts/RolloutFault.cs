@@ -37,9 +37,11 @@ internal sealed record RolloutFault(string Reason)
     };
 
     // The call has taken effect, and so may others that were not in the sample.
-    public static RolloutFault OfDecision(string subscriber, string route, string path) => new(
+    public static RolloutFault OfDecision(string subscriber, string route, string path, DateTimeOffset calledAt, long sequence) => new(
         $"A new silo decides {route} differently from the old version, in {CallValues.WithoutIndexes(path)}. "
-        + $"If that is intended, abort the rollout, and start it with --accept '{route}'.")
+        + FormattableString.Invariant($"That call has taken effect, at {calledAt.UtcDateTime:u}, after the subscriber's entry {sequence}. ")
+        + "No printed command takes it back: see 'After a wrong decision' in docs/recover/bad-release.md. "
+        + $"If the difference is intended, abort the rollout, and start it with --accept '{route}'.")
     {
         Subscriber = subscriber,
         Misled = MisledDevices.Cohort,

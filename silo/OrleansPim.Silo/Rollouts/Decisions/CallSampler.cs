@@ -15,7 +15,7 @@ namespace OrleansPim.Silo.Rollouts.Decisions;
 internal sealed partial class CallSampler(RolloutWatch watch, LedgerSettings ledgers, Serializer serializer, ILogger<CallSampler> logger)
     : IIncomingGrainCallFilter
 {
-    private const int MaximumWaiting = 256, ChangesOfMethod = 32;
+    private const int MaximumWaiting = 256, ChangesOfMethod = 32, Attempts = 3;
     private const int MaximumArgumentBytes = 256 * 1024;
 
     private readonly Lock _gate = new();
@@ -44,6 +44,15 @@ internal sealed partial class CallSampler(RolloutWatch watch, LedgerSettings led
         }
     }
 
+    /// <summary>Queues a change again whose comparison had no result, such as for lack of budget, unless it has had all its attempts.</summary>
+    public void Retry(SampledCall sample)
+    {
+        if (sample.Attempt >= Attempts || CallValues.IsRead(sample.Call.Method))
+            return;
+        lock (_gate)
+            _waiting.Add(sample with { Attempt = sample.Attempt + 1 });
+    }
+
     private bool IsWanted(Rollout rollout, IIncomingGrainCallContext context)
     {
         if (!rollout.IsNew(ledgers.WriterRelease) || !ledgers.Regions.Allows(Features.DecisionTrials))
@@ -58,14 +67,20 @@ internal sealed partial class CallSampler(RolloutWatch watch, LedgerSettings led
             return false;
         var share = CallValues.IsRead(method) ? 1 : ChangesOfMethod;
         lock (_gate)
-            return _waiting.Count < MaximumWaiting && _waiting.Count(one => one.Call.Method == method) < share;
+        {
+            // The first call of a method always has room.
+            var waiting = _waiting.Count(one => one.Call.Method == method);
+            return waiting == 0 || (waiting < share && _waiting.Count < MaximumWaiting);
+        }
     }
 
     private void Add(Rollout rollout, SubscriberGrain grain, IIncomingGrainCallContext context)
     {
         var all = Enumerable.Range(0, context.Request.GetArgumentCount()).Select(context.Request.GetArgument);
         var arguments = all.Select(argument => argument is CancellationToken ? null : argument).ToArray();
-        if (CallValues.IsLongPoll(context.MethodName, arguments) || TrySerialize(context.MethodName, arguments) is not { Length: <= MaximumArgumentBytes } bytes)
+        if (CallValues.IsLongPoll(context.MethodName, arguments))
+            return;
+        if (TrySerialize(context.MethodName, arguments) is not { Length: <= MaximumArgumentBytes } bytes)
             return;
         var subscriber = context.TargetId.Key.ToString()!;
         var call = new TrialCall(subscriber, context.MethodName, bytes, CallContext.Export(), ledgers.Time.GetUtcNow());
@@ -111,4 +126,8 @@ internal sealed partial class CallSampler(RolloutWatch watch, LedgerSettings led
 /// <param name="Rollout">The id of the rollout.</param>
 /// <param name="Call">The call, without its head.</param>
 /// <param name="Head">The head; <see langword="null"/> if the subscriber has none, or it cannot be read.</param>
-internal sealed record SampledCall(Guid Rollout, TrialCall Call, Task<LedgerHead?> Head);
+internal sealed record SampledCall(Guid Rollout, TrialCall Call, Task<LedgerHead?> Head)
+{
+    /// <summary>The number of the next comparison, from 1.</summary>
+    public int Attempt { get; init; } = 1;
+}

@@ -22,7 +22,8 @@ internal sealed partial class DecisionComparison(
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await Task.WhenAll(samples.Take(ChangesOfRun).Select(sample => CompareAsync(sample, cancellationToken)));
+        if (trials.HasBudget)
+            await Task.WhenAll(samples.Take(ChangesOfRun).Select(sample => CompareAsync(sample, cancellationToken)));
         if (_unstored is not var (rollout, fault))
             return;
         await store.ChangeAsync(stored => stored.Id == rollout ? stored.WithFaults([fault]) : stored, cancellationToken);
@@ -46,7 +47,23 @@ internal sealed partial class DecisionComparison(
             round => TryOldAsync(call with { Round = round }, cancellationToken),
             round => trials.RunAsync(call with { Round = round }, cancellationToken));
         if (comparison.Verdict == Verdict.Different)
-            _unstored ??= (sample.Rollout, RolloutFault.OfDecision(call.Subscriber, TrialCall.RouteOf(call.Method), comparison.Path));
+            _unstored ??= (sample.Rollout, RolloutFault.OfDecision(call.Subscriber, TrialCall.RouteOf(call.Method), comparison.Path, call.Now, head.Sequence));
+        else if (comparison.Verdict != Verdict.Same)
+            samples.Retry(sample);
+        else if (!CallValues.IsRead(call.Method))
+            await CountAsync(sample.Rollout, cancellationToken);
+    }
+
+    private async Task CountAsync(Guid rollout, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await grains.GetGrain<IRolloutJudgeGrain>(0).CountDecisionAsync(rollout, cancellationToken);
+        }
+        catch (Exception exception) when (exception is UnavailableException || CallPolicy.IsTransport(exception))
+        {
+            // The step needs one more comparison.
+        }
     }
 
     private async Task<Dictionary<string, string>?> TryOldAsync(TrialCall call, CancellationToken cancellationToken)

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Capacity;
@@ -31,9 +32,6 @@ internal sealed class DecisionTrial(TrialCall call, LedgerSettings real, TrialBl
 
     private static readonly TimeSpan BackgroundTimeout = TimeSpan.FromSeconds(10);
 
-    private static readonly MethodInfo[] Methods =
-        [.. typeof(ISubscriberGrain).GetInterfaces().Append(typeof(ISubscriberGrain)).SelectMany(type => type.GetMethods())];
-
     private readonly LedgerId _ledger = new(call.Subscriber);
 
     /// <returns>The values by their paths; <see langword="null"/> if this version lacks the method, or the trial is incomplete.</returns>
@@ -41,15 +39,16 @@ internal sealed class DecisionTrial(TrialCall call, LedgerSettings real, TrialBl
     /// <exception cref="PimException">The call has failed for a reason that is no decision.</exception>
     public async Task<Dictionary<string, string>?> RunAsync(LedgerHead head, object?[] arguments, CancellationToken cancellationToken)
     {
-        var method = Array.Find(Methods, one => one.Name == call.Method && one.GetParameters().Length == arguments.Length);
+        var method = TrialCall.Methods.FirstOrDefault(one => one.Name == call.Method && one.GetParameters().Length == arguments.Length);
         if (method is null)
             return null;
-        var settings = await CopyAsync(cancellationToken);
+        var settings = await CopyAsync(head, cancellationToken);
         var sent = new SentCalls();
         var values = new Dictionary<string, string>();
         using var meters = new TrialMeters();
         await using (var grain = NewGrain(settings, meters, sent))
         {
+            await using var abandonment = cancellationToken.Register(grain.EndRestores);
             var outcome = await CallAsync(grain, method, arguments, cancellationToken);
             CallValues.Add(values, "result", outcome);
             var isFinished = await grain.Background.WhenIdleAsync(BackgroundTimeout, real.Time);
@@ -57,7 +56,9 @@ internal sealed class DecisionTrial(TrialCall call, LedgerSettings real, TrialBl
                 return null;
         }
 
-        CallValues.Add(values, "entries", await ReadEntriesAsync(settings, head.Sequence, cancellationToken));
+        var entries = await ReadEntriesAsync(settings, head.Sequence, cancellationToken);
+        CallValues.Add(values, "entries", entries.Select(entry => EntryContent.Parser.ParseFrom(entry.Content)));
+        CallValues.Add(values, "authors", entries.Select(entry => entry.Device));
         sent.AddTo(values);
         var isComplete = !blobs.HasFailed && !sent.HasFailedRead;
         return isComplete && values.Count <= MaximumValues ? values : null;
@@ -82,18 +83,27 @@ internal sealed class DecisionTrial(TrialCall call, LedgerSettings real, TrialBl
             return nameof(ConflictException);
         }
 
-        object? Complete(ParameterInfo parameter, object? argument) => parameter.ParameterType == typeof(CancellationToken) ? cancellationToken : argument;
+        // A patience would make the result depend on the speed of the silo.
+        object? Complete(ParameterInfo parameter, object? argument) => argument switch
+        {
+            _ when parameter.ParameterType == typeof(CancellationToken) => cancellationToken,
+            RestoreRequest restore => restore with { Patience = null },
+            RevertRequest revert => revert with { Patience = null },
+            UndoRequest undo => undo with { Patience = null },
+            _ => argument,
+        };
     }
 
-    private async Task<LedgerSettings> CopyAsync(CancellationToken cancellationToken)
+    private async Task<LedgerSettings> CopyAsync(LedgerHead head, CancellationToken cancellationToken)
     {
         var regions = MemoryRegionStore.NewRegions(real.Regions.Format, real.Ids, blobs.Under);
         regions.Learn(real.Regions.Recoveries.Latest);
         var time = new StoppedClock(real.Time, call.Now);
         var settings = new LedgerSettings(regions, new TrialIds(call.Round), time, real.RegisterOptions, real.Options, "trial", NullLogger.Instance);
         await using var register = settings.NewRegister(new LedgerKeys(_ledger).Head);
-        await register.AcquireAsync(cancellationToken);
-        await register.WriteAsync(call.Head, real.Ids.NextId(), cancellationToken);
+        var heads = new HeadRegister(register, settings.NewBlobs(_ledger), settings) { IsNewIfMissing = true };
+        await heads.OpenAsync(forWriting: true, cancellationToken);
+        await heads.WriteAsync(head);
         return settings;
     }
 
@@ -109,15 +119,15 @@ internal sealed class DecisionTrial(TrialCall call, LedgerSettings real, TrialBl
         return new SubscriberGrain(id, settings, new GrainInstruments(meters), new NoWitness(), new MembershipWatch(settings.Time), capacity, null, services);
     }
 
-    private async Task<List<EntryContent>> ReadEntriesAsync(LedgerSettings settings, long after, CancellationToken cancellationToken)
+    private async Task<List<Entry>> ReadEntriesAsync(LedgerSettings settings, long after, CancellationToken cancellationToken)
     {
         var head = await settings.ReadHeadAsync(_ledger, cancellationToken);
         return await LedgerHistory.AggregateAsync(
-            settings.NewBlobs(_ledger), head!, after, DateTimeOffset.MinValue, new List<EntryContent>(), Append, cancellationToken);
+            settings.NewBlobs(_ledger), head!, after, DateTimeOffset.MinValue, new List<Entry>(), Append, cancellationToken);
 
-        static List<EntryContent> Append(List<EntryContent> all, Entry entry)
+        static List<Entry> Append(List<Entry> all, Entry entry)
         {
-            all.Add(EntryContent.Parser.ParseFrom(entry.Content));
+            all.Add(entry);
             return all;
         }
     }

@@ -24,6 +24,16 @@ internal sealed partial class DecisionTrials(
     private readonly Lock _gate = new();
     private readonly LeakyBucket _read = new(BytesPerSecond, TimeSpan.FromSeconds(1));
 
+    /// <summary>Whether another comparison may begin.</summary>
+    public bool HasBudget
+    {
+        get
+        {
+            lock (_gate)
+                return _read.LevelAt(ledgers.Time.GetMonotonicTime()) < ReadComparison.MaximumLength;
+        }
+    }
+
     /// <returns>The values of the trial; <see langword="null"/> if it is too expensive or has failed.</returns>
     public async Task<Dictionary<string, string>?> RunAsync(TrialCall call, CancellationToken cancellationToken)
     {
@@ -32,12 +42,17 @@ internal sealed partial class DecisionTrials(
         try
         {
             var head = LedgerHead.Read(new LedgerId(call.Subscriber), call.Head);
-            if (head.LoadLength > ReadComparison.MaximumLength || !HasBudget(call))
+
+            // The further rounds confirm a difference, so the budget must not end them.
+            var isAffordable = call.Round > 0 || HasBudget;
+            if (head.LoadLength > ReadComparison.MaximumLength || !isAffordable)
                 return null;
             await _turns.WaitAsync(stop.Token);
             return await RunInTurnAsync(call, head, stop.Token);
         }
-        catch (Exception exception) when (exception is ReplicationException or PimException or SerializerException or OperationCanceledException)
+#pragma warning disable CA1031 // A trial runs any grain code, and its failure must not end the comparison of other calls.
+        catch (Exception exception)
+#pragma warning restore CA1031
         {
             LogFailed(call.Method, exception.GetType().Name);
             return null;
@@ -46,13 +61,6 @@ internal sealed partial class DecisionTrials(
 
     /// <inheritdoc/>
     public void Dispose() => _turns.Dispose();
-
-    // The further rounds confirm a difference, so the budget must not end them.
-    private bool HasBudget(TrialCall call)
-    {
-        lock (_gate)
-            return call.Round > 0 || _read.LevelAt(ledgers.Time.GetMonotonicTime()) < ReadComparison.MaximumLength;
-    }
 
     private async Task<Dictionary<string, string>?> RunInTurnAsync(TrialCall call, LedgerHead head, CancellationToken cancellationToken)
     {

@@ -12,10 +12,14 @@ internal sealed class TrialBlobs(LedgerSettings real)
 {
     private const long MaximumBytes = 2 * ReadComparison.MaximumLength;
 
+    /// <summary>What a listing of one key counts as.</summary>
+    private const long ListingBytes = 4 * 1024;
+
     private static readonly BlobVersion Version = new("real");
 
     private readonly ImmutableBlobs _blobs = new(real.Regions, real.Options, real.Time, real.Logger) { FillsHoles = false };
     private readonly Dictionary<BlobKey, Task<Blob?>> _reads = [];
+    private readonly Dictionary<BlobKey, Task<BlobInfo?>> _listings = [];
 
     public long BytesRead { get; private set; }
 
@@ -51,6 +55,35 @@ internal sealed class TrialBlobs(LedgerSettings real)
         }
     }
 
+    private Task<BlobInfo?> FindAsync(BlobKey key)
+    {
+        if (!_listings.TryGetValue(key, out var listing))
+            _listings[key] = listing = FindOnceAsync(key);
+        return listing;
+    }
+
+    // A change checks that its chunks exist. Without an answer here, it reads them, which is correct but uses up the budget.
+    private async Task<BlobInfo?> FindOnceAsync(BlobKey key)
+    {
+        foreach (var region in real.Regions.Regions.Where(region => region.Standing.HasVote))
+        {
+            BytesRead += ListingBytes;
+            try
+            {
+                using var timeout = new CancellationTokenSource(real.Options.BlobTimeout, real.Time);
+                var page = await region.Store.ListAsync(key.Value, after: null, limit: 1, timeout.Token);
+                if (page.Blobs is [var listed] && listed.Key == key)
+                    return listed with { Version = Version };
+            }
+            catch (Exception exception) when (exception is RegionUnavailableException or OperationCanceledException)
+            {
+                // The next region may answer.
+            }
+        }
+
+        return null;
+    }
+
     private sealed class Overlay(IRegionStore memory, TrialBlobs real) : IRegionStore
     {
         public async ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken)
@@ -67,8 +100,15 @@ internal sealed class TrialBlobs(LedgerSettings real)
         public ValueTask<bool> TryDeleteAsync(BlobKey key, BlobVersion expected, CancellationToken cancellationToken) =>
             memory.TryDeleteAsync(key, expected, cancellationToken);
 
-        public ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken) =>
-            memory.ListAsync(prefix, after, limit, cancellationToken);
+        public async ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken)
+        {
+            var written = await memory.ListAsync(prefix, after, limit, cancellationToken);
+            var asksForChunk = limit == 1 && BlobKey.IsValid(prefix) && prefix.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal);
+            if (written.Blobs.Count > 0 || !asksForChunk)
+                return written;
+            var listed = await real.FindAsync(new BlobKey(prefix)).WaitAsync(cancellationToken);
+            return listed is { } found ? new BlobPage([found], After: null) : written;
+        }
 
         public ValueTask CreateAsync(CancellationToken cancellationToken) => memory.CreateAsync(cancellationToken);
     }

@@ -1,16 +1,20 @@
 using System.Globalization;
 using System.Reflection;
 using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Silo.Rollouts.Trials;
 
 namespace OrleansPim.Silo.Rollouts.Decisions;
 
-/// <summary>Stands between a trial and another subscriber or the mail server. It passes reads on, and only records any other call.</summary>
+/// <summary>Stands between a trial and another subscriber or the mail server. It passes reads on, and only records any other call, which succeeds.</summary>
 #pragma warning disable CA1852 // DispatchProxy derives from it.
 internal class TrialProxy : DispatchProxy
 #pragma warning restore CA1852
 {
     private static readonly MethodInfo FromResult = typeof(Task).GetMethod(nameof(Task.FromResult))!;
+
+    /// <summary>With this age, the directory of addresses answers from its last round. A new round would delay the real messages' lookups.</summary>
+    private static readonly TimeSpan AnyRound = TimeSpan.FromDays(1);
 
     private object _real = null!;
     private string _name = null!;
@@ -34,7 +38,7 @@ internal class TrialProxy : DispatchProxy
         var isGetter = method.Name.StartsWith("get_", StringComparison.Ordinal);
         if (isGetter || CallValues.IsRead(method.Name))
         {
-            var answer = method.Invoke(_real, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
+            var answer = Read(method, args);
             if (answer is Task read)
                 _sent.Reads.Add(read);
             return answer;
@@ -44,10 +48,25 @@ internal class TrialProxy : DispatchProxy
         if (method.ReturnType.GenericTypeArguments is not [var result])
             return Task.CompletedTask;
 
-        // A default status lets a delivery go on to its next recipient.
         if (!result.IsValueType)
             throw new UnavailableException("A trial changes no other subscriber.");
-        return FromResult.MakeGenericMethod(result).Invoke(null, [Activator.CreateInstance(result)]);
+        return FromResult.MakeGenericMethod(result).Invoke(null, [SuccessOf(result)]);
+    }
+
+    private static object? SuccessOf(Type result) => Activator.CreateInstance(result) switch
+    {
+        DeliveryStatus => DeliveryStatus.Delivered,
+        MailOutcome => MailOutcome.Accepted,
+        bool => true,
+        var other => other,
+    };
+
+    private object? Read(MethodInfo method, object?[]? args)
+    {
+        var isLookup = method.Name == nameof(ISchedulingOutlet.FindCandidatesAsync);
+        if (isLookup && _real is ISchedulingOutlet outlet && args is [string address, .., CancellationToken stop])
+            return outlet.FindCandidatesAsync(address, AnyRound, stop);
+        return method.Invoke(_real, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
     }
 }
 

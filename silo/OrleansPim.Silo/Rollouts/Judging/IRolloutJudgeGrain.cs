@@ -33,6 +33,10 @@ internal interface IRolloutJudgeGrain : IGrainWithIntegerKey
     [Alias("Try")]
     Task<Dictionary<string, string>?> TryAsync(TrialCall call, CancellationToken cancellationToken);
 
+    /// <summary>Counts a change that both versions have decided alike.</summary>
+    [Alias("CountDecision")]
+    Task CountDecisionAsync(Guid rollout, CancellationToken cancellationToken);
+
     /// <summary>Returns the counts of the current step.</summary>
     [Alias("GetFindings"), ResponseTimeout("00:00:05")]
     Task<JudgeFindings> GetFindingsAsync(CancellationToken cancellationToken);

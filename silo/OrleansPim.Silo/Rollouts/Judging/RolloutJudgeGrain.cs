@@ -9,7 +9,6 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Rollouts.Decisions;
 using OrleansPim.Silo.Rollouts.Repair;
-using OrleansPim.Silo.Rollouts.Trials;
 
 namespace OrleansPim.Silo.Rollouts.Judging;
 
@@ -129,13 +128,17 @@ internal sealed partial class RolloutJudgeGrain(
     /// <inheritdoc/>
     public async Task<Dictionary<string, string>?> TryAsync(TrialCall call, CancellationToken cancellationToken)
     {
-        if (RequireJudge(count: 1) is not { } rollout)
+        if (RequireJudge(count: 1) is null)
             return null;
-        var step = StepOf(rollout);
-        var values = await trials.RunAsync(call, cancellationToken);
-        if (values is not null && call.Round == 0 && !CallValues.IsRead(call.Method))
-            step.Decisions++;
-        return values;
+        return await trials.RunAsync(call, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public Task CountDecisionAsync(Guid rollout, CancellationToken cancellationToken)
+    {
+        if (RequireJudge(count: 1) is { } running && running.Id == rollout)
+            StepOf(running).Decisions++;
+        return Task.CompletedTask;
     }
 
     /// <inheritdoc/>
@@ -283,7 +286,7 @@ internal sealed partial class RolloutJudgeGrain(
         }
     }
 
-    [LoggerMessage(5452, LogLevel.Error, "The rollout of version {Version} was stopped. {Reason} Run pim rollout status for the revert command.")]
+    [LoggerMessage(5452, LogLevel.Error, "The rollout of version {Version} was stopped. {Reason} Run pim rollout status for the next steps.")]
     private partial void LogStopped(string version, string reason);
 
     [LoggerMessage(5453, LogLevel.Information, "Repaired changes of version {Version}. Subscribers done: {Finished}; to be tried again: {Unfinished}.")]

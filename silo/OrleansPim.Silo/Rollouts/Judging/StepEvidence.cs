@@ -44,7 +44,7 @@ internal sealed class StepEvidence(Guid rollout, int index, TimeProvider time)
             (plan.Share < 100 ? findings.Calls[4] : null, CohortComparison.MinimumOtherCalls, "calls of other subscribers were observed"),
             (findings.Checked, MinimumChanges, "changes of the cohort were compared"),
             (findings.Reads, MinimumReads, "reads of the cohort were compared"),
-            (findings.Decisions, MinimumChanges, "calls of new silos were decided again by the old version"),
+            (findings.Decisions, MinimumChanges, "changes were decided again by an old silo"),
             (findings.GatewayRequests, MinimumCalls, "requests of new gateways were compared"),
         ];
         foreach (var (count, minimum, what) in needs.Where(need => need.Count < need.Minimum))
@@ -57,7 +57,12 @@ internal sealed class StepEvidence(Guid rollout, int index, TimeProvider time)
         var values = counts.ReadCalls();
         _hasSampler |= counts.Further is not null;
         if (CallCounts.HasFailedCheck(values))
-            return new RolloutFault("A result for the cohort failed a check, and was withheld.") { Misled = MisledDevices.Cohort };
+        {
+            return new RolloutFault("A result for the cohort failed a check, and was withheld. The errors in the new processes' logs name the request.")
+            {
+                Misled = MisledDevices.Cohort,
+            };
+        }
 
         // Only the counts of old gateways are compared, because the new version is not trusted to report on itself.
         return !isNewGateway && _calls.Add(values, share) is { } excess

@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
+using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Contracts.Sync;
@@ -70,6 +71,9 @@ internal static class CallValues
             case IMessage stored:
                 AddFields(values, path, stored);
                 break;
+            case InvitationMail or NoticeMail:
+                AddMail(values, path, value);
+                break;
             case IDictionary map:
                 AddEntries(values, path, map);
                 break;
@@ -114,6 +118,24 @@ internal static class CallValues
         {
             foreach (var member in type.GetMembers(Declared).Where(member => member.IsDefined(typeof(IdAttribute)) && member.Name != Release))
                 Add(values, $"{path}.{member.Name}", member is PropertyInfo property ? property.GetValue(message) : ((FieldInfo)member).GetValue(message));
+        }
+    }
+
+    // The body is listed by its lines, so that a random one hides no other, and a new one is an addition.
+    private static void AddMail(Dictionary<string, string> values, string path, object mail)
+    {
+        foreach (var property in mail.GetType().GetProperties(BindingFlags.Instance | BindingFlags.Public))
+        {
+            var value = property.GetValue(mail);
+            if (value is not byte[] body)
+            {
+                Add(values, $"{path}.{property.Name}", value);
+                continue;
+            }
+
+            var unfolded = Encoding.UTF8.GetString(body).Replace("\r\n ", string.Empty, StringComparison.Ordinal);
+            foreach (var line in unfolded.Split("\r\n"))
+                values[$"{path}.{property.Name}[{Hash(line)}]"] = "line";
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
@@ -9,6 +10,7 @@ using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Cluster.Placement;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Rollouts;
+using OrleansPim.Silo.Rollouts.Decisions;
 using OrleansPim.Silo.Rollouts.Observing;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Network;
@@ -78,6 +80,7 @@ public sealed class DecisionRolloutTests : IAsyncLifetime
     [Fact]
     public async Task Different_decision_stops_the_rollout_and_names_the_call_and_the_subscriber()
     {
+        await Assert.ThrowsAsync<AdministrationException>(() => StartRolloutAsync([], ["CALL /Chnage"]));
         await StartRolloutAsync([HoldsCancellations], []);
 
         await InviteAndCancelAsync();
@@ -85,6 +88,7 @@ public sealed class DecisionRolloutTests : IAsyncLifetime
         await Eventually.HoldsAsync("the rollout stops", async () => (await _admin.GetRolloutAsync(Stop)).State == RolloutState.Stopped);
         var report = await _admin.GetRolloutAsync(Stop);
         Assert.Contains("--accept 'CALL /Change'", report.Reason, StringComparison.Ordinal);
+        Assert.Matches(@"has taken effect, at .+, after the subscriber's entry \d+\.", report.Reason);
         Assert.DoesNotContain("private", report.Describe(), StringComparison.Ordinal);
         Assert.Equal("ann", Assert.Single(report.Affected));
     }
@@ -108,6 +112,67 @@ public sealed class DecisionRolloutTests : IAsyncLifetime
         Assert.Equal(RolloutState.Running, (await _admin.GetRolloutAsync(Stop)).State);
     }
 
+    [Fact]
+    public async Task Mail_with_another_organizer_stops_the_rollout()
+    {
+        await StartRolloutAsync([], [], services => TrialFaults.ChangeOutlet(services, replyAddress: "wrong@elsewhere.example"));
+
+        await PutAsync("ann", SchedulingNode.EventOf("ann", "guest@elsewhere.example"));
+
+        await Eventually.HoldsAsync("the rollout stops", async () => (await _admin.GetRolloutAsync(Stop)).State == RolloutState.Stopped);
+        Assert.Contains("Body", (await _admin.GetRolloutAsync(Stop)).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Change_whose_new_trial_fails_is_no_evidence_and_hides_no_other_difference()
+    {
+        var silo = await StartRolloutAsync([HoldsCancellations], ["CALL /Receive"], services =>
+        {
+            TrialFaults.RemoveJob(services);
+            TrialFaults.ChangeOutlet(services, replyAddress: null);
+        });
+        var job = silo.Services.GetRequiredService<DecisionComparison>();
+        await PutAsync("ann", SchedulingNode.EventOf("ann", TrialFaults.TimingOutGuest));
+        await job.RunAsync(Stop);
+        Assert.Equal(0, (await _admin.GetRolloutAsync(Stop)).Evidence?.Decisions);
+
+        await DeliverAsync("ann", () => PutAsync("bob", SchedulingNode.EventOf("bob", "ann@example.org", "private@elsewhere.example")));
+        (await _phones["bob"].SendAsync("DELETE", "/dav/calendars/bob/calendar/lunch.ics")).EnsureSuccess();
+        await job.RunAsync(Stop);
+
+        await Eventually.HoldsAsync("the rollout stops", async () => (await _admin.GetRolloutAsync(Stop)).State == RolloutState.Stopped);
+    }
+
+    [Fact]
+    public async Task Trials_read_no_photo_wait_for_a_restore_and_take_deliveries_as_done()
+    {
+        var silo = await StartRolloutAsync([], [], TrialFaults.RemoveJob);
+        var trials = silo.Services.GetRequiredService<DecisionTrials>();
+        var before = await SequenceOfAsync("ann");
+        await DeliverAsync("bob", () => PutAsync("ann", SchedulingNode.EventOf("ann", "bob@example.org", "guest@elsewhere.example")));
+        using var photo = new ByteArrayContent(RandomNumberGenerator.GetBytes(20 << 20));
+        (await _phones["ann"].SendAsync("PUT", "/dav/photos/ann/video.mp4", photo)).EnsureSuccess();
+        var ann = silo.Services.GetRequiredService<IGrainFactory>().GetGrain<ISubscriberGrain>("ann");
+        await ann.RestoreAsync(new RestoreRequest { Sequence = before!.Value, Patience = TimeSpan.FromTicks(1) }, Stop);
+        var samples = silo.Services.GetRequiredService<CallSampler>().Take(100).Where(sample => sample.Call.Subscriber == "ann").ToList();
+        var changes = samples.FindAll(sample => sample.Call.Method == nameof(ISubscriberGrain.ChangeAsync));
+
+        var invitation = await TryAsync(changes[0]);
+        var upload = await TryAsync(changes[^1]);
+        var restore = await TryAsync(samples.First(sample => sample.Call.Method == nameof(ISubscriberGrain.RestoreAsync)));
+
+        Assert.Contains(invitation!.Keys, path => path.EndsWith(".Recipient", StringComparison.Ordinal));
+        Assert.DoesNotContain(invitation.Keys, path => path.Contains("notices_changed", StringComparison.Ordinal));
+        Assert.NotNull(upload);
+        Assert.Equal("null", restore!["result.UnderWay"]);
+
+        async Task<Dictionary<string, string>?> TryAsync(SampledCall sample)
+        {
+            var head = await sample.Head;
+            return await trials.RunAsync(sample.Call with { Head = head!.Naming(term: null).Write() }, Stop);
+        }
+    }
+
     private async Task InviteAndCancelAsync()
     {
         await DeliverAsync("bob", () => PutAsync("ann", SchedulingNode.EventOf("ann", "bob@example.org", "private@elsewhere.example")));
@@ -118,18 +183,19 @@ public sealed class DecisionRolloutTests : IAsyncLifetime
     {
         var subscriber = _gateway.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse(name));
         var profile = new SubscriberProfile { Name = name, Email = $"{name}@example.org" };
-        var added = await subscriber.ProvisionAsync(new ProvisionRequest { RequestId = new RequestIdSource().Next(), Device = Device, Profile = profile }, Stop);
+        var request = new ProvisionRequest { RequestId = new RequestIdSource().Next(), Device = Device, Profile = profile };
+        var added = await subscriber.ProvisionAsync(request, Stop);
         var made = await subscriber.Access.MakeLinkAsync(new LinkRequest(LinkPurpose.ConfirmEmail, Device) { Email = profile.Email }, Stop);
         Assert.True(await subscriber.Access.ConfirmEmailAsync(made.Link!.Secret, Device, Stop));
         await subscriber.Scheduling.ChangeAsync(Device, new SetSchedulingOptions(null, null) { OmitsNoticeMails = true }, Stop);
         _phones[name] = new Phone(_gateway.GatewayAddress, SubscriberId.Parse(name), added.Credential!.Password);
     }
 
-    private async Task StartRolloutAsync(string[] settings, string[] accepted)
+    private async Task<PimNode> StartRolloutAsync(string[] settings, string[] accepted, Action<IServiceCollection>? replace = null)
     {
         var request = new RolloutRequest(RolloutNodes.Release) { Steps = [0, 100], Subscribers = ["ann", "bob"], AcceptedRoutes = accepted };
         await _admin.StartRolloutAsync(request, Stop);
-        var silo = await _nodes.StartAsync("silo", [.. RolloutNodes.NewVersion, .. settings]);
+        var silo = await _nodes.StartAsync("silo", [.. RolloutNodes.NewVersion, .. settings], replace);
         var hosted = silo.Services.GetRequiredService<LocalSubscribers>();
         await Eventually.HoldsAsync("the new silo hosts the cohort", async () =>
         {
@@ -139,6 +205,7 @@ public sealed class DecisionRolloutTests : IAsyncLifetime
             await _phones["bob"].SyncAsync(_phones["bob"].Contacts, string.Empty);
             return hosted.All.Count() == 2;
         });
+        return silo;
     }
 
     private async Task PutAsync(string organizer, string body) =>
