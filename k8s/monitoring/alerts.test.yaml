@@ -341,6 +341,30 @@ tests:
               summary: The backup on a has missed three runs.
               runbook: runbooks/PimVaultBehind.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimVaultBehind.md
+  - name: PimVaultBehind/vault-photos-behind fires
+    interval: 1m
+    input_series:
+      - {series: 'pim_vault_behind_seconds{instance="a"}', values: 90100x5}
+      - {series: 'pim_vault_photo_delay_seconds{instance="a"}', values: 90000x5}
+      - {series: 'pim_vault_interval_seconds{instance="a"}', values: 300x5}
+    alert_rule_test:
+      - {alertname: PimVaultStopped, eval_time: 5m, exp_alerts: []}
+      - alertname: PimVaultBehind
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: ticket, cause: vault-photos-behind, instance: a}
+            exp_annotations:
+              summary: The backup of some subscribers on a has waited for their photos for a day.
+              runbook: runbooks/PimVaultBehind.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultBehind.md
+  - name: PimVaultBehind/vault-photos-behind is silent while photos wait for some hours
+    interval: 1m
+    input_series:
+      - {series: 'pim_vault_behind_seconds{instance="a"}', values: 20100x5}
+      - {series: 'pim_vault_photo_delay_seconds{instance="a"}', values: 20000x5}
+      - {series: 'pim_vault_interval_seconds{instance="a"}', values: 300x5}
+    alert_rule_test:
+      - {alertname: PimVaultBehind, eval_time: 5m, exp_alerts: []}
   - name: PimVaultBehind is silent between two runs
     interval: 1m
     input_series:

@@ -172,7 +172,9 @@ groups:
       - alert: PimVaultStopped
         expr: |
           label_replace(
-            max by (namespace) (pim_vault_behind_seconds - 3 * pim_vault_interval_seconds) > 3 * 3600
+            max by (namespace) (
+              (pim_vault_behind_seconds - pim_vault_photo_delay_seconds or pim_vault_behind_seconds) - 3 * pim_vault_interval_seconds
+            ) > 3 * 3600
             or (max by (namespace) (pim_vault_failing) > 0
               and sum_over_time(max by (namespace) (pim_vault_failing)[4h:5m]) >= 36 and avg_over_time(max by (namespace) (pim_vault_failing)[4h:5m]) > 0.9
               and max by (namespace) (pim_vault_interval_seconds) <= 3600),
@@ -464,7 +466,12 @@ groups:
 
       - alert: PimVaultBehind
         expr: |
-          label_replace(max by (namespace, instance) (pim_vault_behind_seconds - 3 * pim_vault_interval_seconds) > 0, "cause", "vault-behind", "", "")
+          label_replace(
+            max by (namespace, instance) (
+              (pim_vault_behind_seconds - pim_vault_photo_delay_seconds or pim_vault_behind_seconds) - 3 * pim_vault_interval_seconds
+            ) > 0,
+            "cause", "vault-behind", "", "")
+          or label_replace(max by (namespace, instance) (pim_vault_photo_delay_seconds) > 24 * 3600, "cause", "vault-photos-behind", "", "")
           or label_replace(max by (namespace, instance) (pim_vault_gone) > 0, "cause", "vault-gone", "", "")
           or (pim:cause{cause="vault-failing"} and time() - pim:cause:since >= 60)
         labels:
@@ -473,6 +480,7 @@ groups:
           summary: >-
             {{ with $labels.namespace }}{{ . }}: {{ end }}
             {{- if eq $labels.cause "vault-behind" }}The backup on {{ $labels.instance }} has missed three runs.
+            {{- else if eq $labels.cause "vault-photos-behind" }}The backup of some subscribers on {{ $labels.instance }} has waited for their photos for a day.
             {{- else if eq $labels.cause "vault-gone" }}The backup vault of {{ $labels.instance }} is missing; its disk may not be mounted.
             {{- else if eq $labels.cause "vault-failing" }}The last backup run on {{ $labels.instance }} failed.{{ end }}
           runbook: runbooks/PimVaultBehind.md

@@ -5,6 +5,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;
 using OrleansPim.Vault.Notes;
+using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Pruning;
 using OrleansPim.Vault.Runs;
 using OrleansPim.Vault.Storage;
@@ -34,6 +35,9 @@ internal sealed class AgedVault : IDisposable
     public VaultedSubscriber Ann => Subscribers["ann"];
 
     public KeptVault Kept => _kept;
+
+    /// <summary>The path of the first pack with all three subscribers. The first day has two packs, because Ann's photo waits for the others.</summary>
+    public string SecondDaysPack => FilesIn(PackName.Folder)[2];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 

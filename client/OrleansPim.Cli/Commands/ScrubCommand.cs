@@ -9,23 +9,57 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim scrub</c>: compares all regions and reads every blob whole, now.</summary>
 internal static class ScrubCommand
 {
+    /// <summary>From this many bytes on, the command says how much it reads.</summary>
+    private const long NotableBytes = 1L << 30;
+
+    /// <summary>From this many bytes on, it asks a person at a terminal first, because cloud stores charge for them.</summary>
+    private const long CostlyBytes = 1L << 40;
+
     public static Command Create(CommandContext context)
     {
+        var yes = new Option<bool>("--yes") { Description = "Do not ask at a terminal before reading 1 TiB or more." };
         var command = new Command(
-            "scrub", "Compare all regions and verify every blob now. Exits with 1 if data is still missing or damaged, or a region is unhealthy.");
+            "scrub", "Compare all regions and verify every blob now. Exits with 1 if data is still missing or damaged, or a region is unhealthy.")
+        {
+            yes,
+        };
         context.SetAction(
             command,
             ConnectionOptions.Timeout,
-            static async (client, _, printer, cancellationToken) => await Watch.UntilAsync(
-                printer,
-                await client.BeginScrubAsync(cancellationToken).ConfigureAwait(false),
-                client.GetScrubAsync,
-                static report => !report.IsRunning,
-                static report => (report.Done, report.Total, $"{report.Stage}, {Rate(report)}"),
-                cancellationToken).ConfigureAwait(false),
+            async (client, parsed, printer, cancellationToken) =>
+            {
+                var regions = await client.GetRegionsAsync(cancellationToken).ConfigureAwait(false);
+                await AnnounceAsync(regions.Room, context.Environment, mayAsk: !parsed.GetValue(yes), cancellationToken).ConfigureAwait(false);
+                var begun = await client.BeginScrubAsync(cancellationToken).ConfigureAwait(false);
+                return await Watch.UntilAsync(
+                    printer,
+                    begun,
+                    client.GetScrubAsync,
+                    static report => !report.IsRunning,
+                    static report => (report.Done, report.Total, $"{report.Stage}, {Rate(report)}"),
+                    cancellationToken).ConfigureAwait(false);
+            },
             Print,
             static report => report.IsSound && report.Sick.All(region => DiagnosisText.IsWell(region.Diagnosis)) ? ExitCode.Ok : ExitCode.Failed);
         return command;
+    }
+
+    /// <summary>Says how much a scrub reads, and asks first if that is costly and a person can answer.</summary>
+    /// <exception cref="CliException">The person declined.</exception>
+    public static async Task AnnounceAsync(RoomReport? room, CliEnvironment environment, bool mayAsk, CancellationToken cancellationToken)
+    {
+        var bytes = room?.RegionBytes ?? 0;
+        if (bytes < NotableBytes)
+            return;
+        await environment.Error.WriteLineAsync(
+            $"This reads all {RoomReport.Describe(bytes)} in the regions, including old photos. Cloud stores charge for that, and more in a cold tier.")
+            .ConfigureAwait(false);
+        if (bytes < CostlyBytes || !mayAsk || !environment.IsInteractive)
+            return;
+        await environment.Error.WriteAsync("Continue? Type yes: ").ConfigureAwait(false);
+        var answer = await environment.Input.ReadLineAsync(cancellationToken).ConfigureAwait(false);
+        if (answer?.Trim().ToUpperInvariant() is not ("YES" or "Y"))
+            throw new CliException(ExitCode.Usage, "The scrub was not started. Answer yes, or pass --yes.");
     }
 
     private static void Print(Printer printer, ScrubReport report)

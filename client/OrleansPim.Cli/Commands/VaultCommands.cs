@@ -54,6 +54,8 @@ internal static class VaultCommands
                 + (report is { Error: null, Postponed.Count: 0 }
                     ? "The first run has not finished yet. To wait for a complete run: pim vault run"
                     : "The cause is below. After fixing it, run pim vault run"));
+        if (VaultText.Photos(report) is { } photos)
+            printer.Line(photos);
         printer.Line(VaultText.Rehearsals(report));
         printer.Line(VaultText.RestoreTime(report));
         printer.Line(VaultText.Bases(report));

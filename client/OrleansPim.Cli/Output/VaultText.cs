@@ -11,6 +11,14 @@ internal static class VaultText
         ? gone
         : $"{Describe(report)} {Rehearsals(report)}{(report.SecondsToRestore is null ? string.Empty : $" {RestoreTime(report)}")}";
 
+    /// <summary>Describes whose photos lag, and the lag of everybody else; <see langword="null"/> if no photos lag.</summary>
+    public static string? Photos(VaultReport report) => report is { WaitingForPhotos: 0, Unchecked: 0 }
+        ? null
+        : string.Create(
+            CultureInfo.InvariantCulture,
+            $"Subscribers whose changes wait for their own photos: {report.WaitingForPhotos:N0}; whose earlier photos are being checked: "
+            + $"{report.Unchecked:N0}. All others are {Duration(Math.Max(0, report.SecondsBehind - report.SecondsOfPhotoDelay))} behind.");
+
     /// <summary>Describes the last restore test (rehearsal), and the period within which all subscribers were tested.</summary>
     public static string Rehearsals(VaultReport report) => report switch
     {
@@ -49,9 +57,12 @@ internal static class VaultText
         _ => Say(seconds / 86400, "d"),
     };
 
-    private static string Describe(VaultReport report) => report.CompleteAt is null
-        ? "The vault has not been updated since the node started."
-        : $"The vault is {Duration(report.SecondsBehind)} behind.";
+    private static string Describe(VaultReport report)
+    {
+        if (Photos(report) is { } photos)
+            return $"The vault's photos are up to {Duration(report.SecondsBehind)} behind. {photos}";
+        return report.CompleteAt is null ? "The vault has not been updated since the node started." : $"The vault is {Duration(report.SecondsBehind)} behind.";
+    }
 
     private static string Capacity(VaultReport report) => report.RestoreShards switch
     {

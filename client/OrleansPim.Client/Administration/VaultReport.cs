@@ -25,6 +25,18 @@ public sealed record VaultReport(
     IReadOnlyList<string> Forked,
     IReadOnlyDictionary<string, string> Postponed)
 {
+    /// <summary>
+    /// Gets the part of <see cref="SecondsBehind"/> that concerns only the subscribers in <see cref="WaitingForPhotos"/> and <see cref="Unchecked"/>. The
+    /// backup of all others is that much more recent.
+    /// </summary>
+    public double SecondsOfPhotoDelay { get; init; }
+
+    /// <summary>Gets the number of subscribers whose newer changes wait until their own photos are copied.</summary>
+    public int WaitingForPhotos { get; init; }
+
+    /// <summary>Gets the number of subscribers whose earlier photos are still to be checked, after a pruning or a loss of packs.</summary>
+    public int Unchecked { get; init; }
+
     /// <summary>Gets whether the vault's location is empty or gone. <see cref="Error"/> gives the next step.</summary>
     public bool Gone { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.State.Packing;
 using OrleansPim.Replication.Blobs;
@@ -144,6 +145,14 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>The content that an entry names for the history and the vault to keep: all but the chunks of uploads.</summary>
     public static IEnumerable<BlobHash> ContentOf(Entry entry) =>
         EntryContent.Parser.ParseFrom(entry.Content).Mutations.SelectMany(ChunksOf);
+
+    /// <summary>The part of <see cref="ContentOf"/> that belongs to photo folders.</summary>
+    public static IEnumerable<BlobHash> PhotosOf(Entry entry) => EntryContent.Parser.ParseFrom(entry.Content).Mutations
+        .Where(mutation => mutation.ItemPut?.Key.ToId().Kind == CollectionKind.Photos)
+        .SelectMany(ChunksOf);
+
+    /// <summary>The part of <see cref="Chunks"/> that belongs to photo folders.</summary>
+    public IEnumerable<BlobHash> PhotoChunks() => Collections.Values.Where(collection => collection.Id.Kind == CollectionKind.Photos).SelectMany(ChunksOf);
 
     /// <summary>The content that a mutation names.</summary>
     public static IEnumerable<BlobHash> ChunksOf(Mutation mutation) => mutation.SchedulingChanged is { } change

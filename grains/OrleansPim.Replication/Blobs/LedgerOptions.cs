@@ -35,6 +35,9 @@ public sealed class LedgerOptions
     /// <summary>After a pause of this length a ledger is no longer busy, and finishes its upkeep.</summary>
     internal TimeSpan IdleDelay { get; set; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>Shortens the collector's list of condemned blobs, so that the garbage of a simulation overflows it.</summary>
+    internal int? CondemnedLength { get; init; }
+
     /// <summary>Whether the stores repeat their requests and time them out themselves. A write of a blob then waits for all regions.</summary>
     internal bool IsPaced { get; private set; }
 

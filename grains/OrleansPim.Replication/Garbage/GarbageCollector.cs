@@ -92,6 +92,10 @@ namespace OrleansPim.Replication.Garbage;
 /// A paused writer that resumes cannot commit (A1). Its late uploads, like copies that a repair, scrub or rebuild writes back, have
 /// new versions, and are garbage for a later run.
 /// </item>
+/// <item>
+/// One condemnation may both add a blob and permit its delete: G1 asks only for a listing before it, and for a predecessor without a reference. So once a
+/// full list has had its grace, the run deletes the garbage that did not fit, one list for each round. It leaves blobs that were written within the grace.
+/// </item>
 /// <item>Two collectors fence each other like any two writers. The deletes that the loser has already sent obey G1, so the proof covers them.</item>
 /// <item>A weak region keeps its garbage, and the others are collected (<see cref="GarbageRegions"/>). A later run condemns the remaining copies.</item>
 /// <item>A reader of an older head may find its blobs deleted. <see cref="CollectedMeanwhile"/> distinguishes that from data loss.</item>
@@ -112,13 +116,18 @@ namespace OrleansPim.Replication.Garbage;
 internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId id)
     where TState : class, ILedgerState<TState>
 {
-    /// <summary>The maximum number of rounds in one run. Each round lists the regions once; the remaining garbage waits for the next run.</summary>
-    private const int MaximumRounds = 200;
+    /// <summary>The rounds of one run, besides one for each list of its garbage. Each round lists the regions once.</summary>
+    private const int SpareRounds = 200;
 
     private readonly CollectedGarbage _result = new();
 
+    // Whether this run has deleted a full list, so that more garbage may have waited as long.
+    private bool _hasOverflow;
+
     /// <summary>Creates, for one run, a second derivation of the content that a head references; <see langword="null"/> if entries name no content.</summary>
     public Func<Func<LedgerBlobs, LedgerHead, CancellationToken, Task<IReadOnlySet<BlobHash>>>>? NewContentSearch { get; init; }
+
+    private int ListLength => settings.Options.CondemnedLength ?? CondemnedBlobs.Maximum;
 
     /// <summary>Condemns the ledger's garbage, and deletes the condemned blobs once their grace period has passed.</summary>
     /// <param name="findReferencedAsync">Reads the head linearizably, and returns all blobs that it references.</param>
@@ -151,7 +160,8 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
         var check = new DeletionCheck(settings, blobs, NewContentSearch?.Invoke());
         var regions = new GarbageRegions(settings, id, check, _result);
         IReadOnlyCollection<BlobKey>? candidates = condemnsMore ? null : [];
-        for (var round = 1; round <= MaximumRounds; round++)
+        _hasOverflow = false;
+        for (var round = 1; round <= SpareRounds + ((candidates?.Count ?? 0) / ListLength); round++)
         {
             var listedAfter = race.Head.Condemnations;
             var copies = await regions.ListAsync(race.Head, referenced.Contains, cancellationToken);
@@ -173,6 +183,7 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
             return step.NeedsNewListing;
         _result.Condemned += step.Added;
         _result.Waiting += step.Added;
+        _hasOverflow |= step is { Deletable: not null, WasFull: true };
         return step.Deletable is not { } deletable || await regions.DeleteAsync(round.Copies, deletable, race.Head, cancellationToken);
 
         // A retry must be quick to win against a writer, so only the first attempt is checked. The deletes are checked in any case.
@@ -199,11 +210,15 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
         var stillStored = head.Condemned.Where(round.Copies.Keeps).ToHashSet();
         var deletable = stillStored.Where(round.IsDeletable).ToHashSet();
         _result.Waiting = stillStored.Count(key => !round.Referenced.Contains(key));
+        var now = settings.Time.GetUtcNow();
         if (deletable.Count == 0)
-            return Condemn(head, stillStored, round.Candidates.Where(key => round.IsDeletable(key) && !stillStored.Contains(key)));
+        {
+            var garbage = round.Candidates.Where(key => round.IsDeletable(key) && !stillStored.Contains(key));
+            var overdue = garbage.Where(key => !round.Copies.IsWrittenAfter(key, now - round.Grace));
+            return DeleteOverflow(head, stillStored, overdue) ?? Condemn(head, stillStored, garbage);
+        }
 
         // A clock that was ahead must not postpone the deletion, and with it truncation and erasure, until its date. So the grace starts again.
-        var now = settings.Time.GetUtcNow();
         if (head.CondemnedAt > now)
             return new Step(head.Condemning(head.Condemned.Order(), now));
         if (now - head.CondemnedAt < round.Grace)
@@ -211,13 +226,23 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
 
         // G1: the condemnation that began the grace period preceded this listing, so it authorizes no delete of the listed versions. Condemn again, without the
         // blobs that have no copy left (G2).
-        return new Step(head.Condemning(stillStored.Order(), head.CondemnedAt), Deletable: deletable);
+        return new Step(head.Condemning(stillStored.Order(), head.CondemnedAt), Deletable: deletable) { WasFull = head.Condemned.Count >= ListLength };
+    }
+
+    // G1 in one condemnation. The list keeps its date, so a later run finishes an interrupted one without a new grace.
+    private Step? DeleteOverflow(LedgerHead head, HashSet<BlobKey> stillStored, IEnumerable<BlobKey> overdue)
+    {
+        if (!_hasOverflow)
+            return null;
+        var added = overdue.Take(ListLength - stillStored.Count).ToHashSet();
+        var next = head.Condemning(stillStored.Concat(added).Order(), head.CondemnedAt);
+        return added.Count > 0 && next.IsWithinLimit() ? new Step(next, added.Count, Deletable: added) : null;
     }
 
     // Adds new garbage to the list, and starts the grace period. Deletes nothing.
     private Step Condemn(LedgerHead head, HashSet<BlobKey> stillStored, IEnumerable<BlobKey> garbage)
     {
-        var condemned = stillStored.Concat(garbage.Take(CondemnedBlobs.Maximum - stillStored.Count)).ToHashSet();
+        var condemned = stillStored.Concat(garbage.Take(ListLength - stillStored.Count)).ToHashSet();
         if (condemned.SetEquals(head.Condemned))
             return new Step(Next: null);
         var next = head.Condemning(condemned.Order(), settings.Time.GetUtcNow());
@@ -243,5 +268,9 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
     /// <param name="Added">The number of blobs that it adds to the list.</param>
     /// <param name="Deletable">The blobs to delete once it is committed.</param>
     /// <param name="NeedsNewListing">Whether the listing is too old for a decision.</param>
-    private readonly record struct Step(LedgerHead? Next, int Added = 0, HashSet<BlobKey>? Deletable = null, bool NeedsNewListing = false);
+    private readonly record struct Step(LedgerHead? Next, int Added = 0, HashSet<BlobKey>? Deletable = null, bool NeedsNewListing = false)
+    {
+        /// <summary>Whether the list had no room for more garbage.</summary>
+        public bool WasFull { get; init; }
+    }
 }

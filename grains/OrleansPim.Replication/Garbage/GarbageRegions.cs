@@ -139,6 +139,10 @@ internal sealed record GarbageCopies(LedgerListing Listing, IReadOnlyList<Region
     /// <summary>Whether a region that deletes has a copy.</summary>
     public bool IsDeletable(BlobKey key) => Deleting.Any(region => Listing.Regions[region].ContainsKey(key));
 
+    /// <summary>Whether a store says that it wrote its copy after a time. A folder does not say.</summary>
+    public bool IsWrittenAfter(BlobKey key, DateTimeOffset time) =>
+        Listing.Regions.Values.Any(region => region.TryGetValue(key, out var copy) && copy.ModifiedAt > time);
+
     /// <summary>Whether rule G2 keeps a condemned blob on the list: some region may have a copy that a late delete can hit.</summary>
     public bool Keeps(BlobKey key) =>
         Listing.Unlisted.Count > 0 || Listing.Regions.Any(region => region.Value.ContainsKey(key) && !Renewed.Contains((region.Key, key)));

@@ -50,6 +50,9 @@ public sealed class SupervisorOptions
     /// <summary>Gets or sets a value indicating whether a new deployment records that it replaces one that was lost without a backup.</summary>
     internal bool FormsAfterTotalLoss { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether old photos are verified once a year, in stores whose listings have modification times.</summary>
+    internal bool ReadsPhotosInTurns { get; set; }
+
     /// <summary>Gets or sets a value indicating whether this process updates the key ring. A process that only reads the regions does not.</summary>
     internal bool KeepsKeyRing { get; set; } = true;
 

@@ -6,7 +6,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Checkpoints;
 
-/// <summary>Builds the vault process's index, from a checkpoint where one is valid, and decides when to write the next checkpoint.</summary>
+/// <summary>Builds the vault process's index, from a valid checkpoint and the runs of later days, and decides when to write the next checkpoint.</summary>
 /// <remarks>Memory use is the same with and without a checkpoint, because pieces are never kept. Not thread-safe.</remarks>
 internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace scratch, TimeProvider time)
 {
@@ -21,6 +21,7 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace sc
 
     private static readonly TimeSpan MinimumInterval = TimeSpan.FromDays(1);
 
+    private readonly List<string> _rejectedRuns = [];
     private DateTimeOffset _writtenAt = DateTimeOffset.MinValue;
 
     /// <summary>The temporary storage for the names of the packs and chunks.</summary>
@@ -50,8 +51,22 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace sc
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultRefusedException">There is no vault, or this version cannot read it.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public async Task<VaultIndex> ReadAsync(IReadOnlyCollection<DamagedPackException> known, CancellationToken cancellationToken) =>
-        await TryResumeAsync(known, cancellationToken) ?? await ReadAllAsync(known, new IndexScope(), cancellationToken);
+    public async Task<VaultIndex> ReadAsync(IReadOnlyCollection<DamagedPackException> known, CancellationToken cancellationToken)
+    {
+        // Each repetition rejects one more run.
+        while (true)
+        {
+            try
+            {
+                var resumed = await TryResumeAsync(known, cancellationToken);
+                return resumed ?? await ReadAllAsync(known, new IndexScope { RejectedRuns = _rejectedRuns }, cancellationToken);
+            }
+            catch (UnusableRunException exception)
+            {
+                _rejectedRuns.Add(exception.Manifest);
+            }
+        }
+    }
 
     /// <summary>Writes a checkpoint if one is due.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed; the next attempt is a day later.</exception>
@@ -89,7 +104,7 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace sc
         _writtenAt = checkpoint.WrittenAt;
         if (await checkpoint.TryLoadAsync(store, scratch, cancellationToken) is not { } tips)
             return null;
-        var scope = new IndexScope { Scratch = scratch, Tips = tips, CoveredThrough = checkpoint.Through };
+        var scope = new IndexScope { Scratch = scratch, Tips = tips, CoveredThrough = checkpoint.Through, RejectedRuns = _rejectedRuns };
         var index = await VaultIndex.ReadAsync(store, known, scope, cancellationToken);
         if (tips.IsExact && checkpoint.Matches(index.Packs))
             return index;

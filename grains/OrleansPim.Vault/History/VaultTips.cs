@@ -60,6 +60,16 @@ internal sealed class VaultTips : IDisposable
         UnsavedPieces += footer.Pieces.Count;
     }
 
+    /// <summary>Adds pieces from packs that were written after all others, in the order of writing for each subscriber.</summary>
+    public void Add(IEnumerable<StoredPiece> pieces)
+    {
+        foreach (var (pack, piece) in pieces)
+        {
+            Of(new LedgerId(piece.Subscriber)).Add(piece, pack.Footer.WrittenAt, _cuts);
+            UnsavedPieces++;
+        }
+    }
+
     /// <inheritdoc cref="ScratchList{T}.Flush"/>
     public void Flush() => _chunks.Flush();
 

@@ -25,6 +25,9 @@ internal sealed record IndexScope
     /// <summary>The path of the last pack whose pieces are not needed, or <see langword="null"/> if all are.</summary>
     public string? CoveredThrough { get; init; }
 
+    /// <summary>The manifests of runs that must not be used.</summary>
+    public IReadOnlyCollection<string> RejectedRuns { get; init; } = [];
+
     /// <summary>Keys that no key sheet has. A pack that needs one of them counts as damaged.</summary>
     public IReadOnlySet<(string Subscriber, string Key)>? LostKeys { get; init; }
 }

@@ -48,13 +48,13 @@ internal sealed class PackTable(ScratchSpace scratch) : IReadOnlyList<Pack>, IDi
     public Pack? Find(PackName name) =>
         From(CountThrough(name.Time.UtcTicks - 1)).TakeWhile(pack => pack.Name.Time == name.Time).FirstOrDefault(pack => pack.Name == name);
 
-    /// <summary>Whether a listing in the order of names has all of these packs.</summary>
-    public async Task<bool> IsWithinAsync(IAsyncEnumerable<Pack> listing, CancellationToken cancellationToken)
+    /// <summary>Whether a listing in the order of names has the first <paramref name="count"/> of these packs.</summary>
+    public async Task<bool> IsWithinAsync(int count, IAsyncEnumerable<Pack> listing, CancellationToken cancellationToken)
     {
         var found = 0;
         await foreach (var pack in listing.WithCancellation(cancellationToken))
-            found += found < Count && this[found].Name == pack.Name ? 1 : 0;
-        return found == Count;
+            found += found < count && this[found].Name == pack.Name ? 1 : 0;
+        return found == count;
     }
 
     /// <inheritdoc cref="ScratchList{T}.Flush"/>

@@ -56,6 +56,7 @@ internal sealed class VaultIndex : IDisposable
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultRefusedException">There is no vault, or this software version cannot read it.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    /// <exception cref="UnusableRunException">The tips must be read again, without a run.</exception>
     public static async Task<VaultIndex> ReadAsync(
         IVaultStore store, IReadOnlyCollection<DamagedPackException> known, IndexScope scope, CancellationToken cancellationToken)
     {
@@ -111,12 +112,14 @@ internal sealed class VaultIndex : IDisposable
     {
         var (reader, runs) = (new PackReader(store), await RunCatalog.ReadAsync(store, Seals, cancellationToken));
         var lists = await PackLists.OpenAsync(new CheckedReads(store), Seals, only: null, cancellationToken);
+        foreach (var name in _scope.RejectedRuns)
+            runs.Reject(name);
         var (tables, unusable) = (lists.For(new HashSet<string>()), new HashSet<PackName>());
         await foreach (var day in PackFiles.ListDaysAsync(store, DateOnly.MinValue, cancellationToken))
         {
             var (packs, first) = (day.Where(pack => !excluded.Contains(pack.Name)).ToList(), Packs.Count);
-            if (IsCovered(day[^1]) && packs.Count == day.Count
-                && await runs.FindAsync([PackDay.Of(day)], cancellationToken) is [{ Manifest: { Skipped.Count: 0 } manifest }])
+            var manifest = await TryUseRunAsync(store, runs, day, packs.Count == day.Count, cancellationToken);
+            if (manifest is not null)
             {
                 manifest.AddTo(_findings);
                 packs.ForEach(Add);
@@ -133,6 +136,25 @@ internal sealed class VaultIndex : IDisposable
 
         await _findings.ResolveAsync(reader, toleratesDeletion: true, cancellationToken);
         Missing = [.. _findings.Needed.Where(text => ParseOrDefault(text) is var name && !unusable.Contains(name) && Packs.Find(name) is null)];
+    }
+
+    // Returns the manifest of the day's run if that replaces the footers. The tips then have the day's pieces.
+    private async Task<RunManifest?> TryUseRunAsync(
+        IVaultStore store, RunCatalog runs, IReadOnlyList<Pack> day, bool hasAllPacks, CancellationToken cancellationToken)
+    {
+        var needsPieces = !IsCovered(day[^1]);
+        var needsFooters = needsPieces && _scope is { Tips: null } or { OnPack: not null } or { LostKeys: not null };
+        if (!hasAllPacks || needsFooters)
+            return null;
+        var found = await runs.FindAsync([PackDay.Of(day)], cancellationToken);
+        if (found is not [{ Manifest.Skipped.Count: 0 } run])
+            return null;
+        if (!needsPieces)
+            return run.Manifest;
+
+        // A checkpoint may have the first packs of the day.
+        var isAdded = await RunTips.TryAddAsync(store, run, [.. day.Where(pack => !IsCovered(pack))], _scope.Tips!, cancellationToken);
+        return isAdded ? run.Manifest : null;
     }
 
     // Backups must continue during a pruning, so deleted packs are tolerated. The pruning then writes a mark (PruningMarks), and the index is read again.

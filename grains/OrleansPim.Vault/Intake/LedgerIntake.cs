@@ -12,7 +12,7 @@ namespace OrleansPim.Vault.Intake;
 /// <summary>Backs up the entries and content of one ledger that the vault does not have yet.</summary>
 /// <remarks>
 /// Content is written before the entries that name it. The exception is what a full restore has not copied to the regions yet: such a chunk is left for a
-/// later run, and such a history is replaced by a state.
+/// later run, and such a history is replaced by a state. An intake may be <i>cut</i> short before a photo: the next one continues with the missing chunks.
 /// </remarks>
 internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known, PackSink sink)
 {
@@ -25,9 +25,19 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     private readonly HashSet<BlobHash> _taken = [];
     private HashSet<BlobHash>? _stored;
     private bool _needsNewKey;
+    private bool _hasCopied;
 
     /// <summary>Whether content is copied although the vault has it: an unreadable pack may end the account, and with it those copies.</summary>
     public bool RetakesContent { get; init; }
+
+    /// <summary>Whether the intake stops at the first entries that name a photo which the vault lacks.</summary>
+    public bool DefersPhotos { get; init; }
+
+    /// <summary>Tells when to stop copying. At least one chunk is copied, so that every intake makes progress.</summary>
+    public Func<bool> IsTimeUp { get; init; } = static () => false;
+
+    /// <summary>Whether the intake stopped early, because of <see cref="DefersPhotos"/> or <see cref="IsTimeUp"/>.</summary>
+    public bool IsCut { get; private set; }
 
     /// <summary>Whether a chunk was left out because it is pending.</summary>
     public bool HasPendingContent { get; private set; }
@@ -55,7 +65,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
                 || ((known.IsEnded || head.Sequence > known.Tip.Sequence) && await TryContinueAsync(head, cancellationToken)));
         if (!isContinued && !AwaitsCatchUp(head))
             await TakeForkAsync(head, cancellationToken);
-        if (isThorough)
+        if (isThorough && !IsCut)
             await TakeNamedContentAsync(head, cancellationToken);
         return isContinued;
     }
@@ -94,14 +104,19 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
 
     private async Task TakeNamedContentAsync(LedgerHead head, CancellationToken cancellationToken)
     {
-        await TakeContentAsync((await new LedgerReplay<SubscriberState>(_blobs, head, settings.Logger).RunAsync(cancellationToken)).Chunks(), cancellationToken);
+        var state = await new LedgerReplay<SubscriberState>(_blobs, head, settings.Logger).RunAsync(cancellationToken);
+        if (!await TryTakeContentAsync(state, cancellationToken))
+            return;
         var (after, since) = (Math.Max(head.Beginning?.Sequence ?? 0, head.Sequence - RecentEntries), settings.Time.GetUtcNow() - RecentAge);
         if (head.Tail is [.., var newest] && Entry.Read(newest).Time < since)
             return;
         try
         {
             await foreach (var run in LedgerRuns.ReadAsync(_blobs, head, after, cancellationToken))
-                await TakeContentAsync(run.Where(entry => entry.Time >= since).SelectMany(SubscriberState.ContentOf), cancellationToken);
+            {
+                if (!await TryTakeContentAsync([.. run.Where(entry => entry.Time >= since)], cancellationToken))
+                    return;
+            }
         }
         catch (ReplicationException exception) when (exception.IsAbsence())
         {
@@ -120,17 +135,18 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
 
         // A new account under an ended id needs a new key. An accepted fork may be such an account, if the pack with the end is unreadable.
         _needsNewKey = true;
-        await TakeContentAsync(state.Chunks(), cancellationToken);
-        await AddAsync(pack => pack.Add(known.Subscriber, head.Chain, time, PackWriter.RecordsOf(state), reason), cancellationToken);
+        if (!await TryTakeContentAsync(state, cancellationToken))
+            return;
+        await CreateDueKeyAsync(cancellationToken);
+        await sink.AddAsync(pack => pack.Add(known.Subscriber, head.Chain, time, PackWriter.RecordsOf(state), reason), cancellationToken);
     }
 
     // The key is created with its first piece. Otherwise each run would add a key while the ledger or its content cannot be read.
-    private async Task AddAsync(Action<PackWriter> add, CancellationToken cancellationToken)
+    private async Task CreateDueKeyAsync(CancellationToken cancellationToken)
     {
         if (_needsNewKey)
             await sink.BeginAnewAsync(known.Subscriber.Value, cancellationToken);
         _needsNewKey = false;
-        await sink.AddAsync(add, cancellationToken);
     }
 
     private async Task<bool> TryContinueAsync(LedgerHead head, CancellationToken cancellationToken)
@@ -145,7 +161,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         try
         {
             return head.Beginning is { } beginning && beginning.Sequence > known.Tip.Sequence
-                ? await TakeEntriesAsync(head, await TakeStateAsync(beginning, isStandIn: false, cancellationToken), cancellationToken)
+                ? await TakeFromStateAsync(head, beginning, isStandIn: false, cancellationToken)
                 : await TakeEntriesAsync(head, known.Tip, cancellationToken);
         }
         catch (ReplicationException exception) when ((exception is CorruptReplicasException || exception.IsAbsence())
@@ -153,7 +169,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         {
             // Some of these entries are pending, or an operator accepted their loss. The ledger continues from a snapshot.
             var isStandIn = await PendingHistory.IsInAsync(_blobs, head, cancellationToken);
-            return await TakeEntriesAsync(head, await TakeStateAsync(newest, isStandIn, cancellationToken), cancellationToken);
+            return await TakeFromStateAsync(head, newest, isStandIn, cancellationToken);
         }
     }
 
@@ -166,7 +182,8 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
                 throw new CorruptReplicasException($"The history of ledger {known.Subscriber} has a gap between entries {tip.Sequence} and {first.Sequence}.");
             if (first.PreviousHash != tip.Hash)
                 return false;
-            await TakeContentAsync(run.SelectMany(SubscriberState.ContentOf), cancellationToken);
+            if (!await TryTakeContentAsync(run, cancellationToken))
+                break;
             await sink.AddAsync(pack => pack.Add(known.Subscriber, PieceKind.Entries, run), cancellationToken);
             tip = new EntryChain(last.Sequence, last.Hash);
         }
@@ -174,26 +191,52 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         return true;
     }
 
-    private async Task<EntryChain> TakeStateAsync(SnapshotReference reference, bool isStandIn, CancellationToken cancellationToken)
+    private async Task<bool> TakeFromStateAsync(LedgerHead head, SnapshotReference reference, bool isStandIn, CancellationToken cancellationToken)
     {
         var state = await SnapshotReader.ReadAsync<SubscriberState>(_blobs, reference, cancellationToken);
-        await TakeContentAsync(state.Chunks(), cancellationToken);
+        if (!await TryTakeContentAsync(state, cancellationToken))
+            return true;
         var at = new EntryChain(reference.Sequence, BlobHash.Of(reference.LastHash));
         var (time, records) = (DateTimeOffset.FromUnixTimeMilliseconds(reference.TimeUnixMs), PackWriter.RecordsOf(state));
         await sink.AddAsync(
             isStandIn ? pack => pack.AddStandIn(known.Subscriber, at, time, records) : pack => pack.Add(known.Subscriber, at, time, records),
             cancellationToken);
-        return at;
+        return await TakeEntriesAsync(head, at, cancellationToken);
     }
 
+    private Task<bool> TryTakeContentAsync(SubscriberState state, CancellationToken cancellationToken) =>
+        TryTakeContentAsync(state.Chunks(), state.PhotoChunks(), cancellationToken);
+
+    private Task<bool> TryTakeContentAsync(IReadOnlyList<Entry> entries, CancellationToken cancellationToken) =>
+        TryTakeContentAsync(entries.SelectMany(SubscriberState.ContentOf), entries.SelectMany(SubscriberState.PhotosOf), cancellationToken);
+
+    // Returns false if the intake is cut. What names these chunks must then not be written.
     // Absent chunks are skipped: the content of old entries may have been garbage collected. The regions' own checks detect real losses.
-    private async Task TakeContentAsync(IEnumerable<BlobHash> chunks, CancellationToken cancellationToken)
+    private async Task<bool> TryTakeContentAsync(IEnumerable<BlobHash> chunks, IEnumerable<BlobHash> photos, CancellationToken cancellationToken)
     {
-        foreach (var chunk in chunks.Where(chunk => RetakesContent || !(_stored ??= known.ReadChunks()).Contains(chunk)))
+        var needed = chunks.Where(IsNeeded).Distinct().ToList();
+        IsCut = DefersPhotos && needed.Count > 0 && photos.Any(IsNeeded);
+        foreach (var chunk in needed)
         {
-            if (_taken.Add(chunk) && await TryReadAsync(chunk, cancellationToken) is { } content)
-                await AddAsync(pack => pack.Add(known.Subscriber, content), cancellationToken);
+            IsCut |= _hasCopied && IsTimeUp();
+            if (IsCut)
+                return false;
+            _taken.Add(chunk);
+            if (await TryReadAsync(chunk, cancellationToken) is not { } content)
+                continue;
+            await CreateDueKeyAsync(cancellationToken);
+            await sink.AddChunkAsync(known.Subscriber, content, cancellationToken);
+            _hasCopied = true;
         }
+
+        return true;
+    }
+
+    private bool IsNeeded(BlobHash chunk)
+    {
+        if (_taken.Contains(chunk))
+            return false;
+        return RetakesContent || !(_stored ??= known.ReadChunks()).Contains(chunk);
     }
 
     private async Task<ReadOnlyMemory<byte>?> TryReadAsync(BlobHash chunk, CancellationToken cancellationToken)
@@ -221,7 +264,8 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
             after = tip.Sequence;
         await foreach (var run in LedgerRuns.ReadAsync(_blobs, head, after, cancellationToken))
         {
-            await TakeContentAsync(run.SelectMany(SubscriberState.ContentOf), cancellationToken);
+            if (!await TryTakeContentAsync(run, cancellationToken))
+                break;
             await sink.AddAsync(pack => pack.Add(known.Subscriber, PieceKind.Fork, run), cancellationToken);
         }
     }

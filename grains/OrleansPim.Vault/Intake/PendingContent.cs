@@ -40,6 +40,6 @@ internal sealed class PendingContent
     /// <summary>Records that a backup of a ledger left out a pending chunk.</summary>
     public void Add(LedgerId ledger) => _ledgers.Add(ledger);
 
-    /// <summary>Records that a run is in the vault, apart from the ledgers that it postponed.</summary>
-    public void EndRun(Func<LedgerId, bool> isPostponed) => _due.RemoveWhere(ledger => !isPostponed(ledger));
+    /// <summary>Records that the due ledgers have entered the backlog.</summary>
+    public void ClearDue() => _due.Clear();
 }

@@ -7,6 +7,18 @@ namespace OrleansPim.Vault.Intake;
 /// <param name="Postponed">The subscribers whose ledgers could not be read, with the reason. The next run retries them.</param>
 internal sealed record VaultRun(DateTimeOffset StartedAt, int Changed, int Packs, IReadOnlyDictionary<string, string> Postponed)
 {
-    /// <summary>Whether no subscriber was postponed.</summary>
-    public bool IsComplete => Postponed.Count == 0;
+    /// <summary>Whether the time for photos ended before the backlog did, so that the next run should follow at once.</summary>
+    public bool HasMore { get; init; }
+
+    /// <summary>The number of subscribers whose newer changes wait for their own photos.</summary>
+    public int Waiting { get; init; }
+
+    /// <summary>The number of subscribers whose earlier content is still to be checked, after a pruning or a loss of packs.</summary>
+    public int Unchecked { get; init; }
+
+    /// <summary>The vault has every change that was acknowledged before this time; <see langword="null"/> if no such time is known.</summary>
+    public DateTimeOffset? CompleteAt { get; init; }
+
+    /// <summary>Whether no subscriber was postponed or left in the backlog.</summary>
+    public bool IsComplete => Postponed.Count == 0 && !HasMore;
 }

@@ -19,8 +19,6 @@ namespace OrleansPim.Vault.Intake;
 /// <remarks>The caller ensures that only one instance runs across all processes. Calls must be sequential and on one scheduler, such as a grain's.</remarks>
 internal sealed class VaultWriter : IAsyncDisposable
 {
-    private const int Concurrency = 8;
-
     /// <summary>How often the vault is checked for files that the backup process did not write.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromDays(1);
 
@@ -30,16 +28,11 @@ internal sealed class VaultWriter : IAsyncDisposable
     private readonly TipsCache _cache;
     private readonly PackRound _round;
     private readonly RehearsalRound _rehearsals;
-    private HeadWatch _heads = new();
-    private readonly SortedSet<string> _forked = new(StringComparer.Ordinal);
+    private readonly LedgerBackups _ledgers;
     private readonly PruningMarks _prunings;
-    private readonly PendingContent _pending = new();
-    private HashSet<string> _postponed = [];
-
-    // The subscribers for which a restore test found data missing. The value is true until a run has backed that data up again.
-    private readonly Dictionary<LedgerId, bool> _missing = [];
-    private bool _isThorough;
-    private DateTimeOffset _lookedAt = DateTimeOffset.MinValue, _searchedAt = DateTimeOffset.MinValue;
+    private readonly SideTask<VerificationNote> _verification;
+    private readonly SideTask<DailyListing> _listing;
+    private DateTimeOffset _lookedAt = DateTimeOffset.MinValue;
 
     // The round's damaged packs that the index excludes.
     private HashSet<string> _excluded;
@@ -57,7 +50,11 @@ internal sealed class VaultWriter : IAsyncDisposable
     {
         (_settings, _store, _keys, _cache, Index, _round, _excluded) = (settings, store, keys, cache, index, round, NamesOf(round));
         (_rehearsals, _prunings) = (new RehearsalRound(store, () => keys.Seals, cache.Scratch, settings.Time), prunings);
-        _isThorough = _excluded.Count > 0 || index.Missing.Count > 0 || index.Damaged.Any(damage => index.Names(damage.Pack));
+        _ledgers = new LedgerBackups(settings.Time);
+        _verification = new SideTask<VerificationNote>(settings.Time);
+        _listing = new SideTask<DailyListing>(settings.Time);
+        if (_excluded.Count > 0 || index.Missing.Count > 0 || index.Damaged.Any(damage => index.Names(damage.Pack)))
+            _ledgers.CheckAll();
     }
 
     /// <summary>The usable packs, and the <see cref="VaultIndex.Tips"/> of all subscribers.</summary>
@@ -65,6 +62,15 @@ internal sealed class VaultWriter : IAsyncDisposable
 
     /// <summary>How fast <see cref="VerifyAsync"/> reads the packs.</summary>
     public VerificationPace Pace { get; set; } = new(TimeSpan.FromDays(1), TimeSpan.FromMinutes(5));
+
+    /// <summary>How long <see cref="RunAsync"/> copies photos.</summary>
+    public PhotoPace Photos { get; set; } = PhotoPace.Unlimited;
+
+    /// <summary>How long a call waits for a verification, or for a listing of all packs. After that they continue beside the backups.</summary>
+    public TimeSpan Patience { get; set; } = Timeout.InfiniteTimeSpan;
+
+    /// <summary>Whether the last run has left checks of earlier content to the next ones. Restore tests wait for these checks.</summary>
+    public bool IsChecking { get; private set; }
 
     /// <summary>The average number of vault reads a day that <see cref="RehearseAsync"/> may use.</summary>
     public double RestoreTestReadsPerDay { get; set; } = double.PositiveInfinity;
@@ -82,7 +88,7 @@ internal sealed class VaultWriter : IAsyncDisposable
     public IReadOnlyList<string> Unsealed { get; private set; } = [];
 
     /// <summary>The subscribers whose ledgers do not continue the vault's history.</summary>
-    public IReadOnlyCollection<string> Forked => _forked;
+    public IReadOnlyCollection<string> Forked => _ledgers.Forked;
 
     /// <summary>Opens a deployment's vault, or creates one if none exists.</summary>
     /// <exception cref="VaultRefusedException">It belongs to another deployment, or cannot be read by this release.</exception>
@@ -114,8 +120,9 @@ internal sealed class VaultWriter : IAsyncDisposable
         var writer = new VaultWriter(settings, store, keys, cache, index, round, prunings);
         try
         {
-            writer._isThorough |= await prunings.IsUncheckedAsync(index.ReplacedAt, keys.Seals, settings.Time.GetUtcNow(), cancellationToken);
-            writer._isThorough |= PendingContent.MayBeMissing(identity, settings.Regions, settings.Time.GetUtcNow());
+            var isUnchecked = await prunings.IsUncheckedAsync(index.ReplacedAt, keys.Seals, settings.Time.GetUtcNow(), cancellationToken);
+            if (isUnchecked || PendingContent.MayBeMissing(identity, settings.Regions, settings.Time.GetUtcNow()))
+                writer._ledgers.CheckAll();
             return writer;
         }
         catch
@@ -131,7 +138,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         (await VaultIdentity.ReadAsync(_store, cancellationToken))?.Deployment == Index.Identity.Deployment
         && (Index.Newest is not { } newest || await ExistsAsync(newest, cancellationToken));
 
-    /// <summary>Runs one backup: copies all committed data that the vault does not have yet.</summary>
+    /// <summary>Runs one backup: copies all committed data that the vault does not have yet, and photos as long as <see cref="Photos"/> allows.</summary>
     /// <param name="secrets">The service's own files that a restore needs, by name.</param>
     /// <param name="cancellationToken">Stops it; what was written stays.</param>
     /// <exception cref="QuorumUnavailableException">Too few regions answer to know what changed.</exception>
@@ -139,6 +146,7 @@ internal sealed class VaultWriter : IAsyncDisposable
     public async Task<VaultRun> RunAsync(IReadOnlyDictionary<string, byte[]> secrets, CancellationToken cancellationToken)
     {
         var startedAt = _settings.Time.GetUtcNow();
+        var timestamp = _settings.Time.GetTimestamp();
         await _keys.SealAsync(startedAt, VaultSealing.ListTrusted(_cache.Scratch), cancellationToken);
         await (KeyHistory?.KeepAsync(_store, _keys.Seals, startedAt, cancellationToken) ?? Task.CompletedTask);
         await ServiceSecrets.KeepAsync(_store, _keys.Seals, secrets, startedAt, cancellationToken);
@@ -153,35 +161,18 @@ internal sealed class VaultWriter : IAsyncDisposable
 
         _isWriteUncertain = false;
         var (regions, sink) = (ReadOnlyRegions.Of(_settings), NewSink());
-        var postponed = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var ledger in _pending.FindDue(regions.Regions, startedAt))
-            _heads.Forget(ledger);
-        var changes = await _heads.FindAsync(regions, cancellationToken);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current };
-        await Parallel.ForEachAsync(changes, options, async (change, stop) =>
-        {
-            if (await TryTakeAsync(new LedgerIntake(regions, Index.Tips.Of(change.Ledger), sink), change.Ledger, stop) is { } reason)
-                postponed.Add(change.Ledger.Value, reason);
-        });
-        await sink.FlushAsync(cancellationToken);
+        var target = new BackupTarget(regions, Index.Tips, sink);
+        var run = await _ledgers.RunAsync(target, startedAt, () => Photos.Start(_settings.Time, timestamp), cancellationToken);
+        IsChecking = run is { HasMore: true, Unchecked: > 0 };
         var needsRenewal = await _keys.NeedsRenewalAsync(startedAt, cancellationToken);
         if (needsRenewal || Index.Tips.Subscribers.Values.Any(tip => tip.IsRepeated))
             await new AccountEnding(regions, Index.Tips, _keys, sink).RunAsync(onlyRepeated: !needsRenewal, cancellationToken);
         if (needsRenewal)
             await _keys.RenewAsync(startedAt, cancellationToken);
-
-        // The changes count as backed up only now that their packs are written.
-        foreach (var change in changes.Where(change => !postponed.ContainsKey(change.Ledger.Value)))
-            _heads.Take(change);
-        _isThorough &= postponed.Count > 0;
-        _pending.EndRun(ledger => postponed.ContainsKey(ledger.Value));
-        _postponed = [.. postponed.Keys];
-        foreach (var change in changes.Where(change => _missing.ContainsKey(change.Ledger) && !postponed.ContainsKey(change.Ledger.Value)))
-            _missing[change.Ledger] = false;
         await _cache.SaveAsync(Index, cancellationToken);
-        if ((startedAt - _lookedAt).Duration() >= LookInterval)
+        if (_listing.IsStarted || (startedAt - _lookedAt).Duration() >= LookInterval)
             await LookAroundAsync(regions, startedAt, cancellationToken);
-        return new VaultRun(startedAt, changes.Count, sink.Written, postponed);
+        return run with { Packs = sink.Written };
     }
 
     /// <summary>Verifies the packs that are due. The next run backs up the data of damaged or missing packs again.</summary>
@@ -190,7 +181,10 @@ internal sealed class VaultWriter : IAsyncDisposable
     public async Task<bool> VerifyAsync(CancellationToken cancellationToken)
     {
         await RecheckAsync(cancellationToken);
-        await _round.GoOnAsync(Index, Pace, cancellationToken);
+        var continuesStep = _verification.IsStarted;
+        var progress = await _verification.AdvanceAsync(StepAsync, Patience, cancellationToken);
+        if (continuesStep && progress is not null)
+            await _verification.AdvanceAsync(StepAsync, Patience, cancellationToken);
 
         // A pack that is readable again may contradict the data that was backed up without it.
         var (intact, hasMore) = await _round.RetryAsync(Index.Damaged.Where(damage => !_readable.Contains(damage.Pack)), Pace, cancellationToken);
@@ -201,6 +195,8 @@ internal sealed class VaultWriter : IAsyncDisposable
             await RenewAsync(cancellationToken);
         await _round.SaveAsync(Index, _keys.Seals, Pace, cancellationToken);
         return isOutdated;
+
+        Task<VerificationNote> StepAsync(CancellationToken stop) => _round.GoOnAsync(Index, Pace, stop);
     }
 
     /// <summary>Runs restore tests: restores the next subscribers into memory from the vault alone, and compares them with the regions.</summary>
@@ -212,33 +208,31 @@ internal sealed class VaultWriter : IAsyncDisposable
     {
         // A full scratch disk stops no backup, so it is reported here.
         Index.Flush();
-        var (note, step) = await _rehearsals.GoOnAsync(ReadOnlyRegions.Of(_settings), Index, _postponed, interval, RestoreTestReadsPerDay, cancellationToken);
+        _rehearsals.Patience = Patience;
+        var regions = ReadOnlyRegions.Of(_settings);
+        var (note, step) = await _rehearsals.GoOnAsync(regions, Index, _ledgers.Unfinished, interval, RestoreTestReadsPerDay, cancellationToken);
         foreach (var pack in step?.Suspects ?? [])
             await _round.VerifyAsync(pack, cancellationToken);
-        foreach (var healed in _missing.Keys.Where(ledger => !note.Differing.ContainsKey(ledger.Value)).ToList())
-        {
-            // The tests are a sample. A backup that left out this subscriber's data may have left out anybody's.
-            if (_missing.Remove(healed, out var isWaiting) && !isWaiting && (_settings.Time.GetUtcNow() - _searchedAt).Duration() >= LookInterval)
-                (_heads, _isThorough, _searchedAt) = (new HeadWatch(), true, _settings.Time.GetUtcNow());
-        }
 
-        // Once for each finding: data that the regions lack too stays missing.
-        List<LedgerId> found = [.. (step?.Missing ?? []).Where(ledger => note.Differing.ContainsKey(ledger.Value) && _missing.TryAdd(ledger, true))];
-        found.ForEach(_heads.Forget);
-        if (found.Count > 0)
-            _lacksPacks |= !await Index.Packs.IsWithinAsync(PackFiles.ListAsync(_store, DateOnly.MinValue, cancellationToken), cancellationToken);
+        // A missing pack would explain the finding, so the next run lists the vault.
+        if (_ledgers.AddFindings(step?.Missing ?? [], note.Differing))
+            _lookedAt = DateTimeOffset.MinValue;
         return note;
     }
+
+    /// <inheritdoc cref="RehearsalRound.EstimateRestore"/>
+    public RestoreWork? EstimateRestore() => _rehearsals.EstimateRestore(Index);
 
     /// <inheritdoc cref="PruningStatus.ReadAsync"/>
     public Task<PruningStatus> ReadPruningAsync(CancellationToken cancellationToken) =>
         PruningStatus.ReadAsync(_store, _keys.Seals, Index, _settings.Time.GetUtcNow(), cancellationToken);
 
-    /// <summary>Deletes the scratch files.</summary>
-    public ValueTask DisposeAsync()
+    /// <summary>Stops the work beside the backups, and deletes the scratch files.</summary>
+    public async ValueTask DisposeAsync()
     {
+        await StopSideTasksAsync();
         Index.Dispose();
-        return _rehearsals.DisposeAsync();
+        await _rehearsals.DisposeAsync();
     }
 
     /// <summary>Finds where a subscriber's histories in the regions and in the vault diverge.</summary>
@@ -251,7 +245,8 @@ internal sealed class VaultWriter : IAsyncDisposable
             return null;
         await using var reader = await VaultReader.OpenAsync(_store, [ledger.Value], cancellationToken);
         reader.Exclude(Index.Damaged);
-        var inspection = new ForkInspection(ReadOnlyRegions.Of(_settings), new PackReader(_store, _keys)) { RegionsDiverge = _forked.Contains(ledger.Value) };
+        var diverges = _ledgers.Forked.Contains(ledger.Value);
+        var inspection = new ForkInspection(ReadOnlyRegions.Of(_settings), new PackReader(_store, _keys)) { RegionsDiverge = diverges };
         return await inspection.RunAsync(await reader.ReadWholeAsync(ledger, cancellationToken), cancellationToken);
     }
 
@@ -270,13 +265,8 @@ internal sealed class VaultWriter : IAsyncDisposable
         // The next run looks only for packs that are newer than the one written here.
         if (_isWriteUncertain && await HasUnseenPackAsync(cancellationToken))
             await RecheckAndRenewAsync(cancellationToken);
-        var sink = NewSink();
-        var intake = new LedgerIntake(ReadOnlyRegions.Of(_settings), Index.Tips.Of(ledger), sink) { RetakesContent = Index.Damaged.Count > 0 };
-        await intake.AcceptAsync(reason, cancellationToken);
-        if (intake.HasPendingContent)
-            _pending.Add(ledger);
-        await sink.FlushAsync(cancellationToken);
-        _forked.Remove(ledger.Value);
+        var target = new BackupTarget(ReadOnlyRegions.Of(_settings), Index.Tips, NewSink());
+        await _ledgers.AcceptAsync(target, ledger, reason, retakesContent: Index.Damaged.Count > 0, cancellationToken);
         _rehearsals.Forget();
         return true;
     }
@@ -295,21 +285,22 @@ internal sealed class VaultWriter : IAsyncDisposable
 
     private async Task LookAroundAsync(LedgerSettings regions, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var scope = IndexScope.Names with { Scratch = _cache.Scratch };
-        using var before = await VaultIndex.ReadAsync(_store, Index.Damaged, scope, cancellationToken);
-        var proven = await new PackAdoption(regions, _store, Index.Identity.Deployment, _keys).FindAsync(before.Unsealed, cancellationToken);
-        using var index = await _keys.AdoptAsync(proven, now, cancellationToken)
-            ? await VaultIndex.ReadAsync(_store, Index.Damaged, scope, cancellationToken)
-            : before;
+        var listing = await _listing.AdvanceAsync(
+            stop => DailyListing.ReadAsync(regions, _store, _keys, Index, _cache.Scratch, stop), Patience, cancellationToken);
 
-        // A round may take a month, but a listing shows a deleted pack at once.
-        _lacksPacks = !await Index.Packs.IsWithinAsync(index.Packs.ToAsyncEnumerable(), cancellationToken);
-        Unsealed = await VaultInventory.FindUnsealedAsync(_store, index.Seals, index.Unsealed, cancellationToken);
+        // A new recovery key brings new seals, and a listing that began before it does not trust the newer packs.
+        if (listing is null || listing.Seals.Id != _keys.Seals.Id)
+            return;
+        var hasAdopted = await _keys.AdoptAsync(listing.Proven, now, cancellationToken);
+        var packs = listing.UnsealedPacks.Where(name => !listing.Proven.ContainsKey($"{PackName.Folder}/{name}"));
+        _lacksPacks = listing.LacksPacks;
+        Unsealed = await VaultInventory.FindUnsealedAsync(_store, hasAdopted ? _keys.Seals : listing.Seals, packs, cancellationToken);
         await AdoptAsync(await ServiceSecrets.FindKnownAsync(_store, _keys.Seals, Unsealed, cancellationToken), cancellationToken);
         _lookedAt = now;
     }
 
-    private bool HasFork(LedgerId ledger) => _forked.Contains(ledger.Value) || Index.Tips.Subscribers.GetValueOrDefault(ledger.Value)?.ForkTip is not null;
+    private bool HasFork(LedgerId ledger) =>
+        _ledgers.Forked.Contains(ledger.Value) || Index.Tips.Subscribers.GetValueOrDefault(ledger.Value)?.ForkTip is not null;
 
     private PackSink NewSink() => new(_store, Index, _keys, _settings.Time, _rehearsals.Add) { OnFailure = () => _isWriteUncertain = true };
 
@@ -347,9 +338,16 @@ internal sealed class VaultWriter : IAsyncDisposable
         await RenewAsync(cancellationToken);
     }
 
-    // Rebuilds the index. The next run is thorough, and backs up again any data that the new index lacks.
+    private async Task StopSideTasksAsync()
+    {
+        await _verification.DisposeAsync();
+        await _listing.DisposeAsync();
+    }
+
+    // Rebuilds the index. The next runs check all ledgers, and back up again any data that the new index lacks.
     private async Task RenewAsync(CancellationToken cancellationToken)
     {
+        await StopSideTasksAsync();
         var known = Index.Damaged.Where(damage => !_readable.Contains(damage.Pack))
             .UnionBy(_round.Damaged.Where(damage => !_excluded.Contains(damage.Pack)), damage => damage.Pack, StringComparer.Ordinal);
         var renewed = await _cache.ReadAsync([.. known], cancellationToken);
@@ -358,29 +356,10 @@ internal sealed class VaultWriter : IAsyncDisposable
         _readable.Clear();
         _keys.Forget(Index.Tips.EndedKeys);
         _rehearsals.Forget();
-        (_heads, _isThorough, _excluded, _lacksPacks) = (new HeadWatch(), true, NamesOf(_round), false);
+        _ledgers.CheckAll();
+        _excluded = NamesOf(_round);
+        _lacksPacks = false;
     }
 
     private static HashSet<string> NamesOf(PackRound round) => [.. round.Damaged.Select(damage => damage.Pack)];
-
-    private async Task<string?> TryTakeAsync(LedgerIntake intake, LedgerId ledger, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (await intake.RunAsync(_isThorough || _missing.GetValueOrDefault(ledger) || _pending.IsDue(ledger), cancellationToken))
-                _forked.Remove(ledger.Value);
-            else
-                _forked.Add(ledger.Value);
-            return null;
-        }
-        catch (ReplicationException exception)
-        {
-            return exception.Message;
-        }
-        finally
-        {
-            if (intake.HasPendingContent)
-                _pending.Add(ledger);
-        }
-    }
 }

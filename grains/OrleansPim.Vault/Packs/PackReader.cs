@@ -48,14 +48,25 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
 
     /// <summary>Reads and verifies a pack's footer, and also returns its last bytes: at least as many as asked for, or the whole pack.</summary>
     /// <inheritdoc cref="OpenAsync(VaultFile, VaultSeals, CancellationToken)"/>
-    public async Task<(Pack Pack, byte[] End)> OpenAsync(VaultFile file, VaultSeals seals, int endLength, CancellationToken cancellationToken)
+    public Task<(Pack Pack, byte[] End)> OpenAsync(VaultFile file, VaultSeals seals, int endLength, CancellationToken cancellationToken) =>
+        OpenAsync(file, seals, () => ReadEndAsync(file, Math.Max(endLength, FirstReadLength), cancellationToken), cancellationToken);
+
+    /// <summary>Starts to read the last bytes of a pack, which usually have its whole footer.</summary>
+    public Task<byte[]> PeekAsync(VaultFile file, CancellationToken cancellationToken) => ReadEndAsync(file, FirstReadLength, cancellationToken);
+
+    /// <summary>The unverified length of the footer, according to a pack's last bytes.</summary>
+    public static long FooterLengthOf(byte[] end) => end.Length < TrailerLength ? 0 : BinaryPrimitives.ReadInt64BigEndian(end.AsSpan(^TrailerLength..));
+
+    /// <summary>Reads and verifies a pack's footer, beginning with the last bytes that a function reads or has read.</summary>
+    /// <inheritdoc cref="OpenAsync(VaultFile, VaultSeals, CancellationToken)"/>
+    public async Task<(Pack Pack, byte[] End)> OpenAsync(VaultFile file, VaultSeals seals, Func<Task<byte[]>> readEndAsync, CancellationToken cancellationToken)
     {
         var text = file.Name[(file.Name.LastIndexOf('/') + 1)..];
         if (!PackName.TryParse(text, out var name))
             throw new DamagedPackException(text, "its name is not a valid pack name", []);
         try
         {
-            var (bytes, end) = await ReadFooterAsync(file, Math.Max(endLength, FirstReadLength), cancellationToken);
+            var (bytes, end) = await ReadFooterAsync(file, await readEndAsync(), cancellationToken);
             var (footer, isSealed) = PackFooter.Read(name, bytes, seals, await FindListedAsync(name, file.Length, seals, cancellationToken));
             if (!isSealed)
                 throw new DamagedPackException(text, "it has no valid MAC (seal) of this vault", []) { Claims = footer };
@@ -220,7 +231,7 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     {
         try
         {
-            var (footer, _) = await ReadFooterAsync(file, FirstReadLength, cancellationToken);
+            var (footer, _) = await ReadFooterAsync(file, await PeekAsync(file, cancellationToken), cancellationToken);
             return await HashAsync(file.Name, file.Length - footer.Length - TrailerLength, cancellationToken) == body;
         }
         catch (InvalidDataException)
@@ -254,12 +265,11 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
         return BlobHash.Of(Google.Protobuf.ByteString.CopyFrom(hash.GetHashAndReset()));
     }
 
-    private async Task<(byte[] Footer, byte[] End)> ReadFooterAsync(VaultFile file, int endLength, CancellationToken cancellationToken)
+    private async Task<(byte[] Footer, byte[] End)> ReadFooterAsync(VaultFile file, byte[] end, CancellationToken cancellationToken)
     {
-        var end = await ReadEndAsync(file, endLength, cancellationToken);
         if (end.Length < TrailerLength)
             throw new InvalidDataException("it is truncated");
-        var length = BinaryPrimitives.ReadInt64BigEndian(end.AsSpan(^TrailerLength..));
+        var length = FooterLengthOf(end);
         if (length < 0 || length > Math.Min(file.Length, MaximumFooterLength))
             throw new InvalidDataException("it is truncated, or its footer is damaged");
         var needed = (int)length + TrailerLength;

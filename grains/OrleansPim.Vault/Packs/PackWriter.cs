@@ -25,11 +25,17 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
     /// <summary>A pack with this many pieces is written, so that its footer stays below some 16 MiB.</summary>
     public const int MaximumPieces = 32 * 1024;
 
+    /// <summary>Longer content counts as a photo, and goes into packs of its own.</summary>
+    public const int PhotoLength = 64 * 1024;
+
     private const int MaximumNames = 8;
 
     private readonly List<PackPiece> _pieces = [];
     private readonly List<ReadOnlyMemory<byte>> _parts = [PackReader.Magic.ToArray()];
     private long _length = PackReader.Magic.Length;
+
+    /// <summary>The pack before. It changes if another pack is written while this one is filled.</summary>
+    public Pack? Previous { get; set; } = previous;
 
     /// <summary>Whether nothing is in it yet.</summary>
     public bool IsEmpty => _pieces.Count == 0;
@@ -115,8 +121,8 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
     {
         if (keys is not null)
             await keys.SaveAsync(now, cancellationToken);
-        var footer = PackFooter.Of(deployment, previous?.Name.ToString(), now, _pieces, Replaces) with { Body = HashOf(_parts) };
-        var earliest = previous?.Name.Time.AddMilliseconds(1) ?? DateTimeOffset.MinValue;
+        var footer = PackFooter.Of(deployment, Previous?.Name.ToString(), now, _pieces, Replaces) with { Body = HashOf(_parts) };
+        var earliest = Previous?.Name.Time.AddMilliseconds(1) ?? DateTimeOffset.MinValue;
         var time = now > earliest ? now : earliest;
 
         // The pack's name must equal the one that a listing gives, which has whole milliseconds.

@@ -19,8 +19,8 @@ internal sealed class PackReplacement(PackSurvey survey, PackReader packs, KeyRi
     private const int PackLength = 30 * 1024 * 1024;
 
     private readonly VaultView _view = survey.Reader.View;
+    private readonly OpenPacks _open = new(survey.Reader.View.Store, survey.Reader.View.Identity.Deployment, survey.Newest, keys);
     private Pack _previous = survey.Newest!;
-    private PackWriter _writer = new(survey.Reader.View.Store, survey.Reader.View.Identity.Deployment, survey.Newest, keys);
 
     /// <summary>The bytes of the new packs.</summary>
     public long Length { get; private set; }
@@ -45,13 +45,13 @@ internal sealed class PackReplacement(PackSurvey survey, PackReader packs, KeyRi
             }
 
             foreach (var key in plan.Ends)
-                await AddAsync(0, pack => pack.End(id, history.Tip, key), cancellationToken);
+                await AddAsync(0, () => _open.Main.End(id, history.Tip, key), cancellationToken);
             if (plan.State is not var (at, time, records))
                 continue;
             if (plan.Subscriber.AtHorizon == history)
-                await AddAsync(records.CalculateSize(), pack => pack.Add(id, at, time, records), cancellationToken);
+                await AddAsync(records.CalculateSize(), () => _open.Main.Add(id, at, time, records), cancellationToken);
             else
-                await AddAsync(records.CalculateSize(), pack => pack.AddFormer(id, at, time, records), cancellationToken);
+                await AddAsync(records.CalculateSize(), () => _open.Main.AddFormer(id, at, time, records), cancellationToken);
         }
 
         return staying;
@@ -65,12 +65,12 @@ internal sealed class PackReplacement(PackSurvey survey, PackReader packs, KeyRi
         var fresh = going.Where(pack => !survey.IsReplaced(pack)).Select(pack => pack.Name).ToList();
         foreach (var names in isDryRun || fresh.Count == 0 ? [] : survey.Replaced.Order().Concat(fresh).Chunk(footerNames))
         {
-            _writer.Replaces = [.. names.Select(name => name.ToString())];
-            await FlushAsync(cancellationToken);
+            _open.Main.Replaces = [.. names.Select(name => name.ToString())];
+            await FlushAsync(fullLength: 0, cancellationToken);
         }
 
-        if (!_writer.IsEmpty && going.Count > 0)
-            await FlushAsync(cancellationToken);
+        if (going.Count > 0)
+            await FlushAsync(fullLength: 0, cancellationToken);
     }
 
     private async Task<bool> TryCopyAsync(VaultHistory history, IReadOnlyList<StoredPiece> chunks, CancellationToken cancellationToken)
@@ -80,7 +80,7 @@ internal sealed class PackReplacement(PackSurvey survey, PackReader packs, KeyRi
             await foreach (var stored in packs.FetchAsync(chunks, cancellationToken).SelectMany(group => group))
             {
                 var content = await packs.ReadChunkAsync(history, stored, cancellationToken);
-                await AddAsync(content.Length, pack => pack.Add(history.Subscriber, content), cancellationToken);
+                await AddAsync(content.Length, () => _open.AddChunk(history.Subscriber, content), cancellationToken);
             }
 
             return true;
@@ -91,21 +91,25 @@ internal sealed class PackReplacement(PackSurvey survey, PackReader packs, KeyRi
         }
     }
 
-    private async Task AddAsync(int length, Action<PackWriter> add, CancellationToken cancellationToken)
+    private async Task AddAsync(int length, Action add, CancellationToken cancellationToken)
     {
         if (isDryRun)
             Length += length;
         else
-            add(_writer);
-        if (_writer.Exceeds(PackLength))
-            await FlushAsync(cancellationToken);
+            add();
+        await FlushAsync(PackLength, cancellationToken);
     }
 
-    private async Task FlushAsync(CancellationToken cancellationToken)
+    private async Task FlushAsync(int fullLength, CancellationToken cancellationToken)
+    {
+        for (var due = _open.CountDue(fullLength); due > 0; due--)
+            await WriteNextAsync(cancellationToken);
+    }
+
+    private async Task WriteNextAsync(CancellationToken cancellationToken)
     {
         await CheckOrderAsync(cancellationToken);
-        _previous = await _writer.WriteAsync(now, cancellationToken);
-        _writer = new PackWriter(_view.Store, _view.Identity.Deployment, _previous, keys);
+        _previous = await _open.WriteNextAsync(now, cancellationToken);
         try
         {
             await packs.VerifyAsync(_previous, cancellationToken);

@@ -20,6 +20,9 @@ internal sealed class IndependentReader(IVaultStore store, ReadBudget budget, Sc
     private static readonly TimeSpan ListingAge = TimeSpan.FromHours(4);
 
     private readonly SortedSet<PackName> _announced = [];
+    private readonly SideTask<VaultReader> _listing = new(time);
+    private string? _listingSeals;
+    private bool _isListingOutdated;
     private VaultReader? _reader;
     private DateTimeOffset _listedAt = DateTimeOffset.MinValue;
 
@@ -29,55 +32,92 @@ internal sealed class IndependentReader(IVaultStore store, ReadBudget budget, Sc
     /// <summary>Records the name of a new pack, which the next OpenAsync looks up in the storage.</summary>
     public void Announce(PackName pack)
     {
-        if (IsCurrent)
+        if (IsCurrent || _listing.IsStarted)
             _announced.Add(pack);
         else
             Forget();
     }
 
     /// <summary>Discards the listing, so that the next OpenAsync lists the vault again.</summary>
-    public void Forget() => _listedAt = DateTimeOffset.MinValue;
+    public void Forget()
+    {
+        _listedAt = DateTimeOffset.MinValue;
+        _isListingOutdated = true;
+    }
 
     /// <summary>Returns a reader that includes the announced packs and the new key files, as far as the storage lists them.</summary>
     /// <param name="seals">The id of the writer's seals. A change shows that the recovery key has changed.</param>
+    /// <param name="patience">How long to wait for a listing of all packs.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
+    /// <returns><see langword="null"/> while that listing continues beside the backups.</returns>
     /// <exception cref="VaultRefusedException">A restore would be refused.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public async Task<VaultReader> OpenAsync(string seals, CancellationToken cancellationToken)
+    public async Task<VaultReader?> OpenAsync(string seals, TimeSpan patience, CancellationToken cancellationToken)
     {
         var isKept = IsCurrent && _reader!.View.Seals.Id == seals;
-        var (listedAt, announced) = (isKept ? _listedAt : time.GetUtcNow(), _announced.ToList());
-        Forget();
-        _announced.Clear();
-        if (!isKept)
-        {
-            await DisposeAsync();
-            var own = LockedVault.WithNewestKey(store);
-            var view = await VaultView.ReadAsync(own, budget, scratch, based: null, cancellationToken);
-            (_reader, Added) = (VaultReader.Of(view, new KeyRing(own), scratch), 0);
-        }
-        else if (announced is [var first, ..])
-        {
-            await _reader!.Keys.RefreshAsync(cancellationToken);
-            var listed = budget.ListAfterAsync(PackName.Folder, PackName.PlaceOf(first.Time), cancellationToken).Select(PackFiles.TryParse).OfType<Pack>();
-            await foreach (var pack in listed.Where(pack => announced.BinarySearch(pack.Name) >= 0))
-            {
-                _reader.Add(pack);
-                Added++;
-            }
-        }
+        if (!isKept && !await TryListAsync(seals, patience, cancellationToken))
+            return null;
 
+        // If adding fails, the reader lacks packs, and must not be used again.
+        var listedAt = _listedAt;
+        _listedAt = DateTimeOffset.MinValue;
+        await AddAnnouncedAsync(_reader!, cancellationToken);
         _listedAt = listedAt;
-        return _reader!;
+        return _reader;
     }
 
-    /// <summary>Deletes the scratch files.</summary>
+    /// <summary>Stops a listing, and deletes the scratch files.</summary>
     public async ValueTask DisposeAsync()
     {
+        await _listing.DisposeAsync();
         var reader = _reader;
         _reader = null;
         if (reader is not null)
             await reader.DisposeAsync();
+    }
+
+    private async Task<bool> TryListAsync(string seals, TimeSpan patience, CancellationToken cancellationToken)
+    {
+        if (!_listing.IsStarted || _isListingOutdated || seals != _listingSeals)
+        {
+            await DisposeAsync();
+            _announced.Clear();
+            _isListingOutdated = false;
+            _listingSeals = seals;
+        }
+
+        _reader = await _listing.AdvanceAsync(ListAsync, patience, cancellationToken);
+        _listedAt = time.GetUtcNow();
+        Added = 0;
+        return _reader is not null;
+    }
+
+    private async Task<VaultReader> ListAsync(CancellationToken cancellationToken)
+    {
+        var own = LockedVault.WithNewestKey(store);
+        var view = await VaultView.ReadAsync(own, budget, scratch, based: null, cancellationToken);
+        return VaultReader.Of(view, new KeyRing(own), scratch);
+    }
+
+    private async Task AddAnnouncedAsync(VaultReader reader, CancellationToken cancellationToken)
+    {
+        if (_announced.Count == 0)
+            return;
+
+        // A listing that ran beside the backups may have some of the packs already.
+        var known = await reader.View.Listing.FindAtAsync(_announced.Select(name => name.Time), cancellationToken);
+        _announced.ExceptWith(known.Select(pack => pack.Name));
+        await reader.Keys.RefreshAsync(cancellationToken);
+        if (_announced.Count == 0)
+            return;
+        var listed = budget.ListAfterAsync(PackName.Folder, PackName.PlaceOf(_announced.Min.Time), cancellationToken).Select(PackFiles.TryParse).OfType<Pack>();
+        await foreach (var pack in listed.Where(pack => _announced.Contains(pack.Name)))
+        {
+            reader.Add(pack);
+            Added++;
+        }
+
+        _announced.Clear();
     }
 
     private bool IsCurrent => _reader is not null && (time.GetUtcNow() - _listedAt).Duration() <= ListingAge;

@@ -93,7 +93,7 @@ internal sealed class RangeRehearsal(LedgerSettings regions, VaultReader vault, 
                 Missing.Add(backup.Subscriber);
             Suspects.UnionWith(result.Suspects.Where(suspect => index.Packs.Find(suspect.Name) is not null));
             if (result.Verified is { } replay)
-                estimate.AddSubscriber(result.Elapsed, isFromBase: replay.Start is not null);
+                estimate.AddSubscriber(result.Elapsed, replay.State.ItemCount, isFromBase: replay.Start is not null);
             return result;
         }
         catch (ReplicationException exception)

@@ -56,10 +56,13 @@ internal sealed class RehearsalRound(IVaultStore store, Func<VaultSeals> seals, 
     /// <summary>Receives the manifest of each run whose files a test found unusable.</summary>
     public Action<string>? OnUnusableRun { get; set; }
 
-    /// <summary>The work of a full restore, as of the last step; <see langword="null"/> before the first.</summary>
-    public RestoreWork? Work { get; private set; }
+    /// <summary>How long a step waits for a listing of all packs. If it takes longer, the tests continue in a later step.</summary>
+    public TimeSpan Patience { get; set; } = Timeout.InfiniteTimeSpan;
 
     private IndependentReader Reader => field ??= new IndependentReader(store, _budget, scratch, time);
+
+    /// <summary>Estimates the work of a full restore of the vault as it is now; <see langword="null"/> before the first step.</summary>
+    public RestoreWork? EstimateRestore(VaultIndex vault) => _estimate.Of(SizeOf(vault));
 
     /// <summary>Registers a newly written pack.</summary>
     public void Add(Pack pack)
@@ -113,6 +116,8 @@ internal sealed class RehearsalRound(IVaultStore store, Func<VaultSeals> seals, 
 
     private static IEnumerable<SubscriberTip> LivingOf(VaultIndex vault) => vault.Tips.Subscribers.Values.Where(tip => tip is { Tip.Sequence: > 0, IsEnded: false });
 
+    private static VaultSize SizeOf(VaultIndex vault) => new(vault.Packs.Count, LivingOf(vault).Count(), LivingOf(vault).Sum(tip => (long)tip.Pieces));
+
     private static bool WaitsForRuns(VaultView view) =>
         view.Listing.Days.Where(day => !view.Runs.CandidatesOf(day).Any()).ToList() is { Count: > MaximumUnmergedDays } days
         && days.Sum(day => day.Length) > MaximumUnmergedLength;
@@ -129,7 +134,10 @@ internal sealed class RehearsalRound(IVaultStore store, Func<VaultSeals> seals, 
     {
         try
         {
-            return await TryStepAsync(regions, await Reader.OpenAsync(seals().Id, cancellationToken), vault, postponed, interval, cancellationToken);
+            var reader = await Reader.OpenAsync(seals().Id, Patience, cancellationToken);
+            if (reader is null)
+                return null;
+            return await TryStepAsync(regions, reader, vault, postponed, interval, cancellationToken);
         }
         catch (VaultRefusedException refusal) when (LivingOf(vault).Any())
         {
@@ -156,7 +164,7 @@ internal sealed class RehearsalRound(IVaultStore store, Func<VaultSeals> seals, 
         }
         finally
         {
-            Work = _estimate.Of(view, Reader.Added, LivingOf(vault).Count(), LivingOf(vault).Sum(tip => (long)tip.Pieces));
+            _estimate.Observe(view, Reader.Added, SizeOf(vault));
             foreach (var manifest in view.Runs.Rejected)
                 OnUnusableRun?.Invoke(manifest);
             // A pack may have been pruned meanwhile, or have failed only once.

@@ -26,6 +26,12 @@ internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deploym
     /// <summary>The bytes of packs that are opened together. Half of a pack may be its footer, which is in memory several times.</summary>
     private const int ReadLength = 24 * 1024 * 1024;
 
+    /// <summary>The most packs that are opened together.</summary>
+    private const int Concurrency = 32;
+
+    /// <summary>The most bytes of copies for each byte of a footer: a piece takes over 256 bytes there.</summary>
+    private const int CopiesPerFooterByte = CopyLength / 256;
+
     /// <summary>Days are read together until they have this many packs, so that days with few are read in parallel too.</summary>
     private const int BatchPacks = 1_000;
 
@@ -107,9 +113,10 @@ internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deploym
     {
         var twins = day.GroupBy(pack => pack.Name.Time).Where(same => same.Count() > 1).SelectMany(same => same)
             .ToLookup(pack => SealFiles.PlaceOf(pack.Name.Path), FileOf, StringComparer.Ordinal);
-        foreach (var group in VaultFile.InGroups(packs.Select(FileOf), ReadLength))
+        await foreach (var group in PeekAsync(packs, cancellationToken))
         {
-            var reads = group.Select(file => TryReadAsync(file, [.. twins[SealFiles.PlaceOf(file.Name)].Where(other => other != file)], cancellationToken));
+            var reads = group.Select(
+                peek => TryReadAsync(peek, [.. twins[SealFiles.PlaceOf(peek.File.Name)].Where(other => other != peek.File)], cancellationToken));
             foreach (var (pack, pieces, damage) in await Task.WhenAll(reads))
             {
                 Count++;
@@ -128,14 +135,58 @@ internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deploym
 
     private static VaultFile FileOf(Pack pack) => new(pack.Name.Path, pack.Length);
 
+    // Groups the packs by the memory that they take. A long pack's footer tells that: of one with photos, little else is read.
+    private async IAsyncEnumerable<List<Peek>> PeekAsync(IReadOnlyList<Pack> packs, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var window in packs.Select(FileOf).Chunk(Concurrency))
+        {
+            var (group, weight) = (new List<Peek>(), 0L);
+            foreach (var peek in await Task.WhenAll(window.Select(file => PeekAsync(file, cancellationToken))))
+            {
+                if (group.Count > 0 && weight + peek.Weight > ReadLength)
+                {
+                    yield return group;
+                    (group, weight) = ([], 0);
+                }
+
+                group.Add(peek);
+                weight += peek.Weight;
+            }
+
+            yield return group;
+        }
+    }
+
+    private async Task<Peek> PeekAsync(VaultFile file, CancellationToken cancellationToken)
+    {
+        var listed = await (Lists?.FindAsync(file, cancellationToken) ?? Task.FromResult<Pack?>(null));
+        if (listed is not null || file.Length <= WholeLength)
+            return new Peek(file, file.Length) { Listed = listed };
+
+        // A failure is reported when the pack is opened.
+        var end = reader.PeekAsync(file, cancellationToken);
+        await ((Task)end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        if (!end.IsCompletedSuccessfully)
+            return new Peek(file, Weight: 0) { End = end };
+        var footerLength = Math.Clamp(PackReader.FooterLengthOf(await end), 0, file.Length);
+        return new Peek(file, Math.Min(file.Length, footerLength * CopiesPerFooterByte)) { End = end };
+    }
+
+    private async Task<(Pack Pack, byte[] End)> OpenAsync(Peek peek, CancellationToken cancellationToken)
+    {
+        if (peek.Listed is { } listed)
+            return (listed, []);
+        if (peek.End is { } end)
+            return await reader.OpenAsync(peek.File, seals, () => end, cancellationToken);
+        return await reader.OpenAsync(peek.File, seals, (int)peek.File.Length, cancellationToken);
+    }
+
     private async Task<(Pack? Pack, IReadOnlyList<StoredPiece> Pieces, DamagedPackException? Damage)> TryReadAsync(
-        VaultFile file, IReadOnlyList<VaultFile> twins, CancellationToken cancellationToken)
+        Peek peek, IReadOnlyList<VaultFile> twins, CancellationToken cancellationToken)
     {
         try
         {
-            var (pack, end) = Lists is not null && await Lists.FindAsync(file, cancellationToken) is { } listed
-                ? (listed, [])
-                : await reader.OpenAsync(file, seals, file.Length <= WholeLength ? (int)file.Length : 0, cancellationToken);
+            var (pack, end) = await OpenAsync(peek, cancellationToken);
             await reader.CheckAsync(pack, twins, seals, deployment, cancellationToken);
             return Refuses?.Invoke(pack) is { } refusal ? (null, [], refusal) : (pack, await CopyAsync(pack, end, cancellationToken), null);
         }
@@ -162,4 +213,16 @@ internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deploym
     }
 
     private bool IsCopied(PackPiece piece) => piece.Kind != PieceKind.Content && piece.Length > 0 && piece.Length <= MaximumCopy;
+
+    /// <summary>What is known of a pack before it is opened.</summary>
+    /// <param name="File">The pack.</param>
+    /// <param name="Weight">About the bytes that opening it reads.</param>
+    private sealed record Peek(VaultFile File, long Weight)
+    {
+        /// <summary>The pack with its footer, if a pack list has it.</summary>
+        public Pack? Listed { get; init; }
+
+        /// <summary>The finished read of the pack's last bytes, if the pack is not read whole.</summary>
+        public Task<byte[]>? End { get; init; }
+    }
 }

@@ -89,6 +89,7 @@ internal static class RegionServiceCollectionExtensions
         supervision.RebuildsByItself &= settings.Node.Role.HoldsLedgers();
         supervision.FormsAfterTotalLoss = settings.Node.Role == NodeRole.StartAgain;
         supervision.KeepsKeyRing = settings.Node.Role.HoldsLedgers();
+        supervision.ReadsPhotosInTurns = settings.Replication.ReadsPhotosInTurns(settings.Node);
         if (settings.Node.Regions.Any(region => !region.IsFolder))
             supervision.VerificationInterval ??= ReplicationOptions.CloudVerificationInterval;
         return supervision;

@@ -43,6 +43,9 @@ internal sealed class ReplicationOptions
     [Between(1024, 1_073_741_824, ErrorMessage = "Pim:Replication:VerificationBytesPerSecond must be 1024 to 1073741824 (1 GiB).")]
     public int VerificationBytesPerSecond { get; set; } = (int)Supervisor.VerificationBytesPerSecond;
 
+    /// <summary>Whether cloud regions and a cloud vault verify old photos in every interval, instead of once a year; default false.</summary>
+    public bool AlwaysVerifyPhotos { get; set; }
+
     /// <summary>Whether a quarantined store is recreated and rebuilt automatically; default true.</summary>
     public bool RebuildsByItself { get; set; } = Supervisor.RebuildsByItself;
 
@@ -66,6 +69,9 @@ internal sealed class ReplicationOptions
     [RecordKeyIds(ErrorMessage = "Pim:Replication:LostRecordKeys: each must be the id of an integrity key (record key): "
         + "16 hexadecimal digits, as shown in error messages.")]
     public IList<string> LostRecordKeys { get; } = [];
+
+    /// <summary>Whether the cloud regions verify old photos only once a year. An interval that an operator has set applies to all blobs.</summary>
+    public bool ReadsPhotosInTurns(NodeOptions node) => !AlwaysVerifyPhotos && VerificationInterval is null && node.Regions.Any(region => !region.IsFolder);
 
     /// <summary>Copies the relevant settings to the register options.</summary>
     public void Apply(RegisterOptions options)

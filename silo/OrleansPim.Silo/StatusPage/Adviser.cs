@@ -64,7 +64,8 @@ internal static class Adviser
         var found = (answer.Findings ?? JudgeOlderProcess(answer)).Where(finding => !Array.Exists(Shared, kind => kind.Matches(finding)));
         if (report.Silence is null)
             return found.Select(finding => Relay(finding, report.Url));
-        var late = JudgeDelay(TimeSpan.FromSeconds(report.SecondsBehind), TimeSpan.FromSeconds(report.SecondsOfInterval));
+        var behind = TimeSpan.FromSeconds(report.SecondsBehind) - (answer.Facts?.PhotoDelay ?? TimeSpan.Zero);
+        var late = JudgeDelay(behind, TimeSpan.FromSeconds(report.SecondsOfInterval));
         var silent = (answer.SilentFor > LongSilence ? VaultSilent : ProcessSilent).Report(report.Describe(), VaultSilent.Step) with { IsAboutVault = true };
         return [silent, .. late.UnionBy(found, finding => finding.Kind).Select(finding => Relay(finding, report.Url))];
     }
@@ -165,8 +166,10 @@ internal static class Adviser
             yield return VaultFailing.Report($"The last backup run failed: {error}");
         else if (vault.Postponed > 0)
             yield return VaultPostponed.Report($"The last backup run could not read {Count(vault.Postponed, "ledger", "ledgers")}.");
-        foreach (var late in JudgeDelay(vault.Behind, vault.Interval))
+        foreach (var late in JudgeDelay(vault.BehindWithoutPhotos, vault.Interval))
             yield return late;
+        if (vault.PhotoDelay > TimeSpan.FromDays(1))
+            yield return VaultPhotosBehind.Report($"The backup of some subscribers is {Ages.Duration(vault.Behind)} behind, because their photos wait.");
         if (vault.RehearsedWithin > RehearsalDeadline || vault.SinceRehearsal > TimeSpan.FromDays(1) + (MissedRuns * vault.Interval))
             yield return VaultNotRehearsed.Report(
                 $"Restore tests are overdue: the last one ran {Ages.Duration(vault.SinceRehearsal)} ago, and a round over all subscribers takes "

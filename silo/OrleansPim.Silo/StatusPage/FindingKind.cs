@@ -116,6 +116,8 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
     public static readonly FindingKind VaultSilent = Backup(
         "vault-silent", Now, "PimVaultStopped", "Check that the vault's process is running, and follow the advice at the end of its log.");
     public static readonly FindingKind VaultBehind = Backup("vault-behind", Soon, "PimVaultBehind", "Run a backup, and fix what it reports.", VaultRun);
+    public static readonly FindingKind VaultPhotosBehind = Backup(
+        "vault-photos-behind", Soon, "PimVaultBehind", "See how many subscribers wait. Give the vault process more CPU or bandwidth.", VaultStatus);
     public static readonly FindingKind VaultFailing = Backup("vault-failing", Soon, "PimVaultBehind", "Fix the cause, and run a backup.", VaultRun);
     public static readonly FindingKind VaultGone = Backup(
         "vault-gone", Soon, "PimVaultBehind", "Mount the disk or move the vault back, and run a backup.", VaultRun);

@@ -9,6 +9,12 @@ namespace OrleansPim.Silo.Vault;
 /// <param name="Error">Why the last run failed; <see langword="null"/> if it did not.</param>
 internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forked, string? Error)
 {
+    /// <summary>The same as <see cref="Behind"/>, for the subscribers who have no photos waiting.</summary>
+    public TimeSpan BehindWithoutPhotos => Behind - PhotoDelay;
+
+    /// <summary>The part of <see cref="Behind"/> that concerns only subscribers whose photos are still being copied or checked.</summary>
+    public TimeSpan PhotoDelay { get; init; }
+
     /// <summary>Whether the vault's storage location is empty or missing.</summary>
     public bool IsGone { get; init; }
 
@@ -76,6 +82,7 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
         return new BackupFacts(keeper.Behind, keeper.Interval, state.Forked.Count, state.Error)
         {
             IsGone = state.IsGone,
+            PhotoDelay = keeper.PhotoDelay,
             IsInFolder = keeper.IsInFolder,
             IsLocked = keeper.RecoveryKey is not null,
             Damaged = state.Damaged.Count,
@@ -110,6 +117,7 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
         return new BackupFacts(Time("behind"), Time("interval"), Count("forks"), Count("failing") == 0 ? null : "The vault process has the cause.")
         {
             IsGone = Count("gone") > 0,
+            PhotoDelay = Time("photo_delay"),
             Damaged = Count("damaged"),
             Unsealed = Count("unsealed"),
             SinceRehearsal = Time("rehearsal_age"),

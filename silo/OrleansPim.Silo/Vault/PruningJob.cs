@@ -22,7 +22,9 @@ internal sealed partial class PruningJob(VaultPruning pruning, VaultKeeper keepe
 
         // A pruning knows only the forks that a backup has found, and only a backup checks that the vault belongs to this deployment.
         // After a failed check, only an operator prunes.
-        if (keeper.State is not { Error: null, CompleteAt: not null, Pruning: { HasFailedCheck: false } status } || !_schedule.TryBegin(status.Since))
+        if (keeper.State is not { Error: null, CompleteAt: not null, Unchecked: 0, Pruning: { HasFailedCheck: false } status })
+            return;
+        if (!_schedule.TryBegin(status.Since))
             return;
         await using var output = new StringWriter(CultureInfo.InvariantCulture);
         try

@@ -24,6 +24,9 @@ internal sealed class RepairRun(
     NodeSettings settings, PersonOptions options, IVaultStore vault, RegionSupervisor supervisor, RegionRecoverer recoverer, DocumentPool documents,
     LedgerSettings regions, IOptions<GatewayOptions> gateway, AuditLogRepair auditLog, DirectOrder order)
 {
+    /// <summary>From this many bytes on, a repair of all subscribers says how much it reads.</summary>
+    private const long NotableBytes = 1L << 30;
+
     private readonly SortedSet<string> _unknown = new(StringComparer.Ordinal);
     private long _chunks;
     private long _histories;
@@ -145,6 +148,8 @@ internal sealed class RepairRun(
         var restore = regions.Regions.Restore;
         if (restore is { Cause: RecoveryCause.Restored } or { Outlook: null })
             throw new VaultRefusedException("A full restore has not restored all subscribers yet. Resume it with pim vault restore --all, which also repairs.");
+        if (restore is null)
+            await TellVolumeAsync(reader.View, shard, report, cancellationToken);
         var attempt = new RestoreAttempt(restore?.Id ?? regions.Ids.NextId(), restore?.Since ?? regions.Time.GetUtcNow());
         var retry = new RestoreRetry(shard, report, regions.Ids, regions.Time);
         var shared = restore is null ? null : new RestoreBoard(documents, recoverer, attempt, shard, retry);
@@ -166,6 +171,15 @@ internal sealed class RepairRun(
         string Describe() => shared is null
             ? string.Create(CultureInfo.InvariantCulture, $"Subscribers checked: {repair.State.History.Subscribers:N0}.")
             : RestoreAllReport.DescribeProgress(repair.State, repair.Phase, regions.Time.GetUtcNow());
+    }
+
+    // The repair needs the listing of all days anyway.
+    private static async Task TellVolumeAsync(VaultView view, RestoreShard shard, RestoreAllReport report, CancellationToken cancellationToken)
+    {
+        await view.ListFromAsync(DateOnly.MinValue, cancellationToken);
+        var bytes = view.Listing.Days.Sum(day => day.Length) / shard.Count;
+        if (bytes >= NotableBytes)
+            await report.TellVolumeAsync(bytes);
     }
 
     private void Count(RepairResult result)

@@ -76,6 +76,10 @@ internal sealed class RestoreAllReport(TextWriter console)
     }
 
     /// <summary>Prints a subscriber's missing data immediately, because a killed pod loses the list in its data folder.</summary>
+    public Task TellVolumeAsync(long bytes) => _console.WriteLineAsync(
+        $"This reads every photo from the regions: up to about {RoomReport.Describe(bytes)}. Cloud stores charge for that, and more in a cold tier. "
+        + "Ctrl+C stops it safely.");
+
     public void TellLack(string lack) => _console.WriteLine($"Incomplete: {lack}");
 
     /// <summary>Says why a step is repeated.</summary>

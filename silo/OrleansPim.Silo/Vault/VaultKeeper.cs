@@ -36,6 +36,9 @@ internal sealed partial class VaultKeeper(
     /// <summary>The time limit for backup runs at shutdown. Any remaining changes are backed up after the next start.</summary>
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long an operator's run waits for the verification. A scheduled run waits a twentieth of the interval.</summary>
+    private static readonly TimeSpan OperatorPatience = TimeSpan.FromMinutes(1);
+
     // Ledgers need their continuations to run one at a time, as in a grain.
     private readonly TaskFactory _scheduler = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
     private readonly AsyncLock _turn = new();
@@ -64,7 +67,7 @@ internal sealed partial class VaultKeeper(
     /// <summary>Whether the vault is a folder rather than a container or bucket.</summary>
     public bool IsInFolder => node.Vault.IsFolder;
 
-    /// <summary>The time between two runs.</summary>
+    /// <summary>The time between the starts of two runs.</summary>
     public TimeSpan Interval => node.Vault.Interval;
 
     /// <summary>The time within which every pack is to be verified.</summary>
@@ -89,16 +92,31 @@ internal sealed partial class VaultKeeper(
     /// <summary>The maximum age of a change that is not backed up. Before the first complete run, the node's uptime.</summary>
     public TimeSpan Behind => time.GetUtcNow() - (_state.CompleteAt ?? _startedAt);
 
+    /// <summary>The part of <see cref="Behind"/> that concerns only subscribers whose photos are still being copied or checked.</summary>
+    public TimeSpan PhotoDelay => _state is { CompleteWithoutPhotosAt: { } others } state ? others - (state.CompleteAt ?? _startedAt) : TimeSpan.Zero;
+
     /// <summary>The time since the last successful restore test, or the uptime before the first. Zero if the vault has no subscribers.</summary>
     public TimeSpan SinceRehearsal => _state.Subscribers == 0 ? TimeSpan.Zero : time.GetUtcNow() - (_state.Rehearsals?.LastAt ?? _startedAt);
 
     /// <summary>The period within which every subscriber had a restore test. During the first round, that round's duration so far.</summary>
     public TimeSpan RehearsedWithin => _state.Rehearsals is { } note ? time.GetUtcNow() - (note.CompleteSince ?? note.RoundBegan) : TimeSpan.Zero;
 
-    /// <summary>Runs a backup. Only the node's shutdown cancels it.</summary>
+    private TimeSpan ScheduledPatience => Interval / 20;
+
+    /// <summary>Backs up all changes so far, with their photos, in as many runs as that takes. Only the node's shutdown cancels it.</summary>
     /// <param name="mayBegin">Whether an operator allows creating a new vault if the former one is gone.</param>
     /// <returns>The new state, which includes any failure.</returns>
-    public Task<VaultState> RunAsync(bool mayBegin = false) => _scheduler.StartNew(() => TakeTurnAsync(mayBegin, _limit.Token), _limit.Token).Unwrap();
+    public async Task<VaultState> RunAsync(bool mayBegin = false)
+    {
+        var askedAt = time.GetUtcNow();
+        while (true)
+        {
+            var state = await StartRunAsync(mayBegin, OperatorPatience);
+            var goesOn = state is { HasMore: true, Error: null, Postponed.Count: 0 } && !_stopping.IsCancellationRequested;
+            if (!goesOn || state.CompleteAt >= askedAt)
+                return state;
+        }
+    }
 
     /// <summary>Runs a backup, and then repeats the restore tests that have failed, so that an operator sees the effect of a repair.</summary>
     /// <inheritdoc cref="RunAsync"/>
@@ -107,7 +125,7 @@ internal sealed partial class VaultKeeper(
         var state = await RunAsync(mayBegin);
         if (state.Rehearsals is not { Differing.Count: > 0 })
             return state;
-        await RehearseAsync();
+        await StartRehearsalAsync(OperatorPatience);
         return _state;
     }
 
@@ -160,8 +178,10 @@ internal sealed partial class VaultKeeper(
 
         // A run that an operator started may still be finishing.
         await _turn.TakeAsync(CancellationToken.None);
-        if (_vault is not null)
-            await _vault.DisposeAsync();
+
+        // Work beside the backups may still run on the scheduler.
+        if (_vault is { } vault)
+            await _scheduler.StartNew(() => vault.DisposeAsync().AsTask(), CancellationToken.None).Unwrap();
         _stopping.Dispose();
         _limit.Dispose();
     }
@@ -169,7 +189,8 @@ internal sealed partial class VaultKeeper(
     private async Task LoopAsync()
     {
         var isLast = false;
-        for (var delay = FirstDelay; !isLast; delay = _state.FindDelay(Interval))
+        var delay = FirstDelay;
+        while (!isLast)
         {
             await WaitAsync(delay, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
@@ -177,14 +198,19 @@ internal sealed partial class VaultKeeper(
             isLast = _stopping.IsCancellationRequested;
             if (isLast && !supervisor.HasQuorum)
                 return;
-            await ((Task)RunAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var startedAt = time.GetTimestamp();
+            await ((Task)StartRunAsync(mayBegin: false, ScheduledPatience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (_state.Error is null && !isLast)
                 merging.Wake();
-            await RehearseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await StartRehearsalAsync(ScheduledPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            delay = _state.FindPause(Interval, time.GetElapsedTime(startedAt));
         }
     }
 
-    private Task RehearseAsync() => _scheduler.StartNew(() => RehearseAsync(_stopping.Token), CancellationToken.None).Unwrap();
+    private Task<VaultState> StartRunAsync(bool mayBegin, TimeSpan patience) =>
+        _scheduler.StartNew(() => TakeTurnAsync(mayBegin, patience, _limit.Token), _limit.Token).Unwrap();
+
+    private Task StartRehearsalAsync(TimeSpan patience) => _scheduler.StartNew(() => RehearseAsync(patience, _stopping.Token), CancellationToken.None).Unwrap();
 
     // Returns early if the vault has disappeared, so that the next run reports it without waiting a whole interval.
     private async Task WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
@@ -208,13 +234,13 @@ internal sealed partial class VaultKeeper(
             await Task.Delay(rest, time, cancellationToken);
     }
 
-    private async Task<VaultState> TakeTurnAsync(bool mayBegin, CancellationToken cancellationToken)
+    private async Task<VaultState> TakeTurnAsync(bool mayBegin, TimeSpan patience, CancellationToken cancellationToken)
     {
         RegionTraffic.AttributeTo(TrafficCause.Vault);
         await _turn.TakeAsync(cancellationToken);
         try
         {
-            return _state = await RunOnceAsync(mayBegin, cancellationToken);
+            return _state = await RunOnceAsync(mayBegin, patience, cancellationToken);
         }
         catch (ReplicationException exception)
         {
@@ -257,7 +283,7 @@ internal sealed partial class VaultKeeper(
         }
     }, cancellationToken).Unwrap();
 
-    private async Task RehearseAsync(CancellationToken cancellationToken)
+    private async Task RehearseAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
         RegionTraffic.AttributeTo(TrafficCause.Vault);
         await _turn.TakeAsync(cancellationToken);
@@ -266,10 +292,16 @@ internal sealed partial class VaultKeeper(
             // A restore test means nothing if the last backup failed, or while a full restore is filling the regions.
             if (_vault is null || _state.Error is not null || settings.Regions.Restore is { Cause: RecoveryCause.Restored })
                 return;
-            var note = await _vault.Writer.RehearseAsync(_state.FindDelay(Interval), cancellationToken);
+            if (_vault.Writer.IsChecking)
+                return;
+
+            // The tests use up to half of this time, and must not make the next run late.
+            var available = _state.HasMore ? Interval / 2 : _state.FindDelay(Interval);
+            _vault.Writer.Patience = patience;
+            var note = await _vault.Writer.RehearseAsync(available, cancellationToken);
             if (note.Differing.Count > (_state.Rehearsals?.Differing.Count ?? 0))
                 LogDiffers(note.Differing.Count);
-            _state = _state with { Rehearsals = note, RestoreWork = _vault.Writer.Rehearsals.Work };
+            _state = _state with { Rehearsals = note, RestoreWork = _vault.Writer.EstimateRestore() };
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
@@ -282,7 +314,7 @@ internal sealed partial class VaultKeeper(
         }
     }
 
-    private async Task<VaultState> RunOnceAsync(bool mayBegin, CancellationToken cancellationToken)
+    private async Task<VaultState> RunOnceAsync(bool mayBegin, TimeSpan patience, CancellationToken cancellationToken)
     {
         if (supervisor is not { HasQuorum: true, Configuration: { } configuration })
             throw new QuorumUnavailableException($"Too few regions have a vote. {supervisor.KeyObstacle}".TrimEnd());
@@ -294,6 +326,10 @@ internal sealed partial class VaultKeeper(
         }
 
         _vault ??= await OpenAsync(configuration.Deployment, mayBegin, cancellationToken);
+        _vault.Writer.Patience = patience;
+
+        // A stop ends the copying of photos, so that the last run can begin. That run copies them until its time limit.
+        _vault.Writer.Photos = PhotoPace.For(Interval) with { Pause = _stopping.IsCancellationRequested ? CancellationToken.None : _stopping.Token };
         var run = await _vault.Writer.RunAsync(await ReadSecretsAsync(cancellationToken), cancellationToken);
         if (await _vault.Writer.VerifyAsync(cancellationToken))
             run = await _vault.Writer.RunAsync(await ReadSecretsAsync(cancellationToken), cancellationToken);
@@ -317,7 +353,12 @@ internal sealed partial class VaultKeeper(
         if (!mayBegin && _seen.Had(Place) && await VaultIdentity.ReadAsync(store, cancellationToken) is null)
             throw new VaultGoneException(Place);
         var vault = await OpenVault.OpenAsync(settings, store, deployment, merging.Scratch, cancellationToken);
-        vault.Writer.Pace = new VerificationPace(VerificationInterval, Interval) { Pause = _stopping.Token };
+        vault.Writer.Pace = new VerificationPace(VerificationInterval, Interval)
+        {
+            Pause = _stopping.Token,
+            StepTime = TimeSpan.FromHours(1),
+            ReadsPhotosInTurns = Options is { IsFolder: false, VerificationInterval: null } && !node.Replication.AlwaysVerifyPhotos,
+        };
         vault.Writer.RestoreTestReadsPerDay = node.Vault.RestoreTestReadsPerDayOrDefault;
         vault.Writer.KeyHistory = new(() => _keys.Read(supervisor.Configuration!, settings.Regions.Seals.KeyIds));
         vault.Writer.Rehearsals.OnUnusableRun = merging.Reject;

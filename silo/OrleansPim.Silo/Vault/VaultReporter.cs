@@ -9,6 +9,9 @@ internal static class VaultReporter
         keeper.Place, state.CompleteAt, Round(keeper.Behind), state.Packs, state.Bytes, state.Subscribers, state.Error,
         state.Damaged, state.Forked, state.Postponed)
     {
+        SecondsOfPhotoDelay = Round(keeper.PhotoDelay),
+        WaitingForPhotos = state.Waiting,
+        Unchecked = state.Unchecked,
         RecoveryKey = keeper.RecoveryKey,
         AbandonedForks = state.AbandonedForks,
         Unsealed = state.Unsealed,

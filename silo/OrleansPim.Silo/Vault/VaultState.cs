@@ -12,6 +12,18 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
 {
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(15);
 
+    /// <summary>The same as <see cref="CompleteAt"/>, for the subscribers who have no photos waiting.</summary>
+    public DateTimeOffset? CompleteWithoutPhotosAt { get; init; }
+
+    /// <inheritdoc cref="VaultRun.HasMore"/>
+    public bool HasMore { get; init; }
+
+    /// <inheritdoc cref="VaultRun.Waiting"/>
+    public int Waiting { get; init; }
+
+    /// <inheritdoc cref="VaultRun.Unchecked"/>
+    public int Unchecked { get; init; }
+
     /// <summary>How many packs can be used.</summary>
     public int Packs { get; init; }
 
@@ -72,17 +84,32 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
     /// <summary>The settings that this process lacks, so that a vault with a recovery key does not hold those secrets.</summary>
     public IReadOnlyList<string> MissingSecrets { get; init; } = [];
 
-    /// <summary>The wait before the next run. Most causes of a postponement are brief, so it then begins short, and doubles with each run.</summary>
+    /// <summary>The time between the starts of two runs. Most causes of a postponement are brief, so it then begins short, and doubles with each run.</summary>
     public TimeSpan FindDelay(TimeSpan interval) => IncompleteRuns == 0 || Error is not null
         ? interval
         : TimeSpan.FromSeconds(Math.Min(interval.TotalSeconds, FirstRetry.TotalSeconds * Math.Pow(2, IncompleteRuns - 1)));
+
+    /// <summary>The wait before the next run, after one that took some time. Photos that are left do not wait.</summary>
+    public TimeSpan FindPause(TimeSpan interval, TimeSpan elapsed)
+    {
+        if (HasMore && Error is null)
+            return TimeSpan.Zero;
+        var delay = FindDelay(interval);
+        var shortest = delay / 10;
+        return delay - elapsed > shortest ? delay - elapsed : shortest;
+    }
 
     /// <summary>Returns the state after a finished run.</summary>
     public VaultState After(VaultRun run, VaultWriter writer)
     {
         var index = writer.Index;
-        return new VaultState(run.IsComplete ? run.StartedAt : CompleteAt)
+        var hasReadAll = run.Postponed.Count == 0;
+        return new VaultState(run.CompleteAt ?? CompleteAt)
         {
+            CompleteWithoutPhotosAt = hasReadAll ? run.StartedAt : CompleteWithoutPhotosAt,
+            HasMore = run.HasMore,
+            Waiting = run.Waiting,
+            Unchecked = run.Unchecked,
             Packs = index.Packs.Count,
             OldestPack = index.Packs.Oldest?.Name.Time,
             Bytes = index.Length,
@@ -91,9 +118,9 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
             Damaged = [.. index.Damaged.Select(damage => damage.Message), .. index.Missing.Select(name => $"Pack {name} is missing.")],
             Unsealed = writer.Unsealed,
             Postponed = run.Postponed,
-            IncompleteRuns = run.IsComplete ? 0 : IncompleteRuns + 1,
+            IncompleteRuns = hasReadAll ? 0 : IncompleteRuns + 1,
             Rehearsals = Rehearsals,
-            RestoreWork = RestoreWork,
+            RestoreWork = writer.EstimateRestore() ?? RestoreWork,
             VerifiedSince = writer.VerifiedSince,
             MissingSecrets = writer.KeyHistory?.Missing ?? [],
         }.WithForks(writer);

@@ -63,8 +63,10 @@ internal sealed class AzureListing(BlobContainerClient container)
             if (last is { } before && key.CompareTo(before) <= 0)
                 throw OutOfOrder();
             last = key;
-            if (after is not { } start || key.CompareTo(start) > 0)
-                blobs.Add(new BlobInfo(key, AzureVersion.Of(item.Properties.ETag), item.Properties.ContentLength ?? throw AzureFailure.Foreign()));
+            if (after is { } start && key.CompareTo(start) <= 0)
+                continue;
+            var length = item.Properties.ContentLength ?? throw AzureFailure.Foreign();
+            blobs.Add(new BlobInfo(key, AzureVersion.Of(item.Properties.ETag), length) { ModifiedAt = item.Properties.LastModified });
         }
     }
 

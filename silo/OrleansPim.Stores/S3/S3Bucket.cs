@@ -146,7 +146,7 @@ internal sealed class S3Bucket(S3Connections connections, string name, string? o
         var continuation = ContinuationOf(answer.IsTruncated, answer.NextContinuationToken);
         return new S3Page(
             [.. (answer.S3Objects ?? []).Select(line => line is { Key: { } key, Size: { } size }
-                ? new S3Line(key, line.ETag, size)
+                ? new S3Line(key, line.ETag, size) { ModifiedAt = line.LastModified?.ToUniversalTime() }
                 : throw S3Failure.Foreign("An entry of its listing has no name or no size."))],
             continuation);
     }
@@ -201,6 +201,9 @@ internal sealed class S3Bucket(S3Connections connections, string name, string? o
     {
         /// <summary>The version. It is checked only on use, because the ETags of other programs' objects do not matter.</summary>
         public BlobVersion Version => VersionOf(ETag);
+
+        /// <summary>When the object was written; <see langword="null"/> if the listing does not say.</summary>
+        public DateTimeOffset? ModifiedAt { get; init; }
     }
 
     /// <summary>One page of a listing. <paramref name="Continuation"/> is <see langword="null"/> on the last page.</summary>

@@ -64,7 +64,7 @@ internal static class S3Listing
                 throw new RegionUnavailableException(RegionFailure.Unreachable, "The bucket does not list its objects in order.");
             last = key;
             if (after is not { } start || key.CompareTo(start) > 0)
-                blobs.Add(new BlobInfo(key, line.Version, line.Length));
+                blobs.Add(new BlobInfo(key, line.Version, line.Length) { ModifiedAt = line.ModifiedAt });
         }
 
         return blobs;

@@ -55,7 +55,11 @@ internal sealed record ProviderPrices(
     int KeysPerListing,
     double GigabyteMonth,
     double GigabyteBetweenRegions,
-    double GigabyteToInternet);
+    double GigabyteToInternet,
+    ColdPrices? Cold = null);
+
+/// <summary>The prices of a tier that is cheap to keep, costs more to read, and still answers at once.</summary>
+internal sealed record ColdPrices(double GigabyteMonth, double GigabyteRead, double MillionReads, double MillionWrites);
 
 internal sealed record BillPlacement(string Name, IReadOnlyList<string> Regions);
 

@@ -2,6 +2,7 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Grains.Access;
 using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Replication.Verification;
 using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Sorted;
@@ -26,6 +27,9 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
 
     /// <summary>A subscriber gets a new base in every second round of restore tests.</summary>
     private const double DaysPerBase = 28;
+
+    /// <summary>The age at which the documented lifecycle rule moves a photo.</summary>
+    private const double DaysUntilCold = 35;
 
     /// <summary>A poll is two PROPFINDs and two syncs.</summary>
     private const int RequestsPerPoll = 4;
@@ -89,7 +93,7 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
     public double BackgroundDollars => Background().Sum(line => line.Dollars);
 
     /// <summary>The monthly costs of features that not every deployment has, which are in no total.</summary>
-    public IReadOnlyList<BillLine> Additions => [Invitations, Shares, Photos];
+    public IReadOnlyList<BillLine> Additions => [Invitations, Shares, Photos, ColdPhotos];
 
     // What an invitation adds to its change: the delivery, and for the guest one more backup with the message, and a poll that finds a change.
     private BillLine Invitations
@@ -119,9 +123,41 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
         {
             var (bytes, chunks) = (subscribers * _workload.PhotoBytes, subscribers * _workload.PhotoBytes / PhotoChunk);
             var verification = new Usage(Reads: (Regions * chunks) + (bytes / PackSlice), RemoteBytes: (Regions - 1) * bytes);
-            var usage = (verification * _deployment.VerificationsPerMonth) + Walks(Blobs + chunks) - Walks(Blobs) + Census(chunks, Blobs + chunks);
+            var footers = new Usage(Reads: bytes / PackWriter.FullLength) * _deployment.VerificationsPerMonth;
+            var listings = Walks(Blobs + chunks) - Walks(Blobs) + Census(chunks, Blobs + chunks);
+            var usage = (verification * (ShareOfNewPhotos + ShareOfPhotoTurns)) + footers + listings;
             return new BillLine("photos at rest, in addition", Assumed, Storage((Regions + 1) * bytes) + Price(usage));
         }
+    }
+
+    // The same with a lifecycle rule. The vault is at the first provider.
+    private BillLine ColdPhotos
+    {
+        get
+        {
+            var bytes = subscribers * _workload.PhotoBytes;
+            var regions = _providers.Sum(provider => ColdDifference(provider, bytes, bytes / PhotoChunk, monthlyReads: 0));
+            var packs = bytes / PackWriter.FullLength;
+            var vault = ColdDifference(_providers[0], bytes, packs, monthlyReads: packs * _deployment.VerificationsPerMonth);
+            return new BillLine("the same with old photos in the cold tier", Assumed, Photos.Dollars + regions + vault);
+        }
+    }
+
+    private double ShareOfNewPhotos => Days / _workload.AgeInDays;
+
+    private static double ShareOfPhotoTurns => Days / PhotoTurns.Period.TotalDays;
+
+    // What one copy of all photos costs more in the cold tier. It is negative if the tier saves money.
+    private double ColdDifference(ProviderPrices provider, double bytes, double objects, double monthlyReads)
+    {
+        if (provider.Cold is not { } cold)
+            return 0;
+        var share = Math.Max(0, 1 - (DaysUntilCold / _workload.AgeInDays));
+        var storage = share * bytes / Gigabyte * (cold.GigabyteMonth - provider.GigabyteMonth);
+        var retrieval = share * ShareOfPhotoTurns * bytes / Gigabyte * cold.GigabyteRead;
+        var reads = share * ((ShareOfPhotoTurns * objects) + monthlyReads) / 1e6 * (cold.MillionReads - provider.MillionReads);
+        var moves = ShareOfNewPhotos * objects / 1e6 * cold.MillionWrites;
+        return storage + retrieval + reads + moves;
     }
 
     /// <summary>The costs that are in no total: three monthly ones of the vault, and that of one full restore.</summary>

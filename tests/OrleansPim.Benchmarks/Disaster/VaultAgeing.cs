@@ -92,7 +92,7 @@ internal sealed class VaultAgeing
         await FillAsync(writer, first, cancellationToken);
         var end = 0;
         var batch = await CountAsync(async () => end = CountTested(await TestAsync(writer, first, cancellationToken)));
-        return new TestFigures(age, alone, batch, end - first, writer.Rehearsals.Work!);
+        return new TestFigures(age, alone, batch, end - first, writer.EstimateRestore()!);
 
         Task TestAloneAsync(LedgerId id) => new RangeRehearsal(ReadOnlyRegions.Of(Settings), reader, writer.Index, new RestoreEstimate())
             .RunAsync(IdRange.Of(id.Value), [id.Value], writesBase: false, cancellationToken);

@@ -38,6 +38,27 @@ public sealed class GarbageCollectorTests
         Assert.Equal(20, (await ledger.ReplayAsync(20, Stop)).Contents.Count);
     });
 
+    /// <summary>The stores date their blobs. One upload begins during the grace, and is still under way.</summary>
+    [Fact]
+    public Task The_run_after_the_grace_deletes_all_garbage_that_is_as_old() => RunAsync(async world =>
+    {
+        var (grace, keys) = (TimeSpan.FromMinutes(10), new LedgerKeys(LedgerWorld.Id));
+        var blobs = new ImmutableBlobs(world.Cluster.Regions, world.Options, world.Cluster.Time, world.Settings.Logger);
+        var video = Enumerable.Range(0, (2 * CondemnedBlobs.Maximum) + 49).Select(BitConverter.GetBytes).ToDictionary(part => keys.Content(BlobHash.Of(part)));
+        foreach (var store in world.Cluster.Stores)
+            store.Clock = world.Cluster.Time;
+        foreach (var (key, part) in video)
+            await blobs.WriteAsync(key, part, Stop);
+
+        Assert.Equal(0, (await CollectAsync(world, grace))!.Deleted.Copies);
+        world.Cluster.Time.Advance(grace);
+        await UploadAsync(world);
+        var collected = await CollectAsync(world, grace);
+
+        Assert.Equal(0, video.Keys.Sum(key => CopiesOf(world, key)));
+        Assert.Equal((3, 1), (CopiesOf(world, PhotoKey), collected!.Waiting));
+    });
+
     [Fact]
     public Task What_was_condemned_is_not_deleted_before_its_time() => RunAsync(async world =>
     {

@@ -34,12 +34,20 @@ internal sealed class BusyGarbageScenario(ulong seed, bool isTraced) : Backgroun
 
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
     private static readonly SubscriberId Id = SubscriberBook.IdOf(0);
-    private static readonly LedgerOptions Options = new() { TailSoftLimit = 4096, MinimumReplayLength = 16_384, IdleDelay = TimeSpan.FromMilliseconds(300) };
 
     private readonly bool _jumps = seed % 2 == 0;
     private readonly HashSet<long> _acknowledged = [];
     private int _writers = Connections;
     private bool _floodsPhotos;
+
+    // In a third of the runs, the garbage overflows the list of condemned blobs.
+    private LedgerOptions Options { get; } = new()
+    {
+        TailSoftLimit = 4096,
+        MinimumReplayLength = 16_384,
+        IdleDelay = TimeSpan.FromMilliseconds(300),
+        CondemnedLength = seed % 3 == 1 ? 2 : null,
+    };
 
     /// <inheritdoc/>
     protected override void Play()
@@ -111,7 +119,7 @@ internal sealed class BusyGarbageScenario(ulong seed, bool isTraced) : Backgroun
         }
     }
 
-    private static async Task CheckPhotoLimitAsync(SimulatedProcess collector)
+    private async Task CheckPhotoLimitAsync(SimulatedProcess collector)
     {
         var settings = collector.NewLedgerSettings(Options);
         for (var collection = 0; collection < MaximumCollections; collection++)

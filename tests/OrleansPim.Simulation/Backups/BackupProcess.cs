@@ -56,6 +56,12 @@ internal sealed class BackupProcess(BackupWorld world, int slot)
     private async Task<bool> RunAsync(VaultWriter writer)
     {
         var run = await writer.RunAsync(NoSecrets, CancellationToken.None);
+        while (run is { HasMore: true, Postponed.Count: 0 })
+        {
+            world.Reach("photos wait for the next run");
+            run = await writer.RunAsync(NoSecrets, CancellationToken.None);
+        }
+
         foreach (var (id, reason) in run.Postponed)
             world.Say($"{id} is postponed: {reason}");
         foreach (var id in writer.Forked)
@@ -71,6 +77,7 @@ internal sealed class BackupProcess(BackupWorld world, int slot)
         await Process.JoinAsync();
         Writer = await VaultWriter.OpenAsync(Process.Settings, Process.Vault, BackupWorld.Deployment, Process.Scratch, CancellationToken.None);
         Writer.Rehearsals.OnUnusableRun = Merger.Reject;
+        Writer.Photos = world.Photos;
         return Writer;
     }
 }

@@ -4,7 +4,7 @@ namespace OrleansPim.TestKit.Stores;
 
 /// <summary>A region store in memory, and what can happen to one behind the product's back.</summary>
 /// <remarks>
-/// Deterministic: no threads, no clock, and every call completes before it returns. Thread-safe. Missing until
+/// Deterministic: no threads, and every call completes before it returns. Thread-safe. Missing until
 /// <see cref="CreateAsync"/>, as every store is. Tokens count the writes of the object, so nothing that happens to the contents
 /// makes one come twice.
 /// </remarks>
@@ -12,12 +12,16 @@ public sealed class SimulatedRegionStore : IRegionStore
 {
     private readonly Lock _lock = new();
     private readonly HashSet<BlobVersion> _unreadable = [];
+    private readonly Dictionary<BlobVersion, DateTimeOffset?> _modified = [];
     private SortedDictionary<BlobKey, Blob>? _blobs;
     private SortedDictionary<BlobKey, Blob>? _onFailingDisk;
     private long _writes;
 
     /// <inheritdoc/>
     public bool KeepsVersions { get; set; }
+
+    /// <summary>The clock by which it dates its blobs in listings, like a cloud store; <see langword="null"/> for no dates, like a folder.</summary>
+    public TimeProvider? Clock { get; set; }
 
     /// <summary>A store that exists and is empty.</summary>
     public static SimulatedRegionStore CreateEmpty()
@@ -79,7 +83,10 @@ public sealed class SimulatedRegionStore : IRegionStore
                 .Where(line => line.Key.Value.StartsWith(prefix, StringComparison.Ordinal)
                     && (after is not { } last || line.Key.CompareTo(last) > 0))
                 .Take(limit + 1)
-                .Select(line => new BlobInfo(line.Key, line.Value.Version, line.Value.Content.Length))
+                .Select(line => new BlobInfo(line.Key, line.Value.Version, line.Value.Content.Length)
+                {
+                    ModifiedAt = _modified.GetValueOrDefault(line.Value.Version),
+                })
                 .ToList();
             if (lines.Count <= limit)
                 return Answer(new BlobPage(lines, null));
@@ -222,6 +229,8 @@ public sealed class SimulatedRegionStore : IRegionStore
     {
         var version = new BlobVersion($"w{++_writes}");
         Existing()[key] = new Blob(content.ToArray(), version);
+        if (Clock is not null)
+            _modified[version] = Clock.GetUtcNow();
         return version;
     }
 

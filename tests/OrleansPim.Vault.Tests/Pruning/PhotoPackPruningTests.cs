@@ -35,7 +35,7 @@ public sealed class PhotoPackPruningTests : IDisposable
 
         var result = await new VaultPruner(store, _aged.Cluster.Time, TimeSpan.FromDays(366)) { Scratch = scratch }.RunAsync(isDryRun: false, Stop);
 
-        Assert.Equal(5, result.Packs);
+        Assert.Equal(6, result.Packs);
         Assert.InRange(retained!.Value, long.MinValue, 16 * 1024 * 1024);
         Assert.InRange(photos.Listings, 2 * Days * PerDay / 1_000, (2 * Days * PerDay / 1_000) + 40);
     });

@@ -131,7 +131,7 @@ public sealed class PruningByRangeTests : IDisposable
         var end = new PackWriter(_aged.Vault.Store, VaultSample.Deployment, index.Newest, keys);
         end.End(new LedgerId("bob"), index.Subscribers["bob"].Tip, keys.IdsOf("bob")[0]);
         Task? ending = null;
-        var store = new WatchedVault(_aged.Vault.Store) { BeforeRead = name => name == index.Packs[0].Name.Path ? ending ??= EndAsync() : Task.CompletedTask };
+        var store = new WatchedVault(_aged.Vault.Store) { BeforeRead = name => name == index.Packs[1].Name.Path ? ending ??= EndAsync() : Task.CompletedTask };
 
         var result = await new VaultPruner(store, _aged.Cluster.Time, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, Stop);
 

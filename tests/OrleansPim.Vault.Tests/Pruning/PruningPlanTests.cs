@@ -19,7 +19,7 @@ public sealed class PruningPlanTests : IDisposable
 
     public void Dispose() => _aged.Dispose();
 
-    /// <summary>Only reading the photo shows that Ann's packs must stay. Bob alone has a pack that can go.</summary>
+    /// <summary>Only reading the photo shows that Ann's packs must stay. Two packs have nothing of hers, and can go.</summary>
     [Fact]
     public Task A_dry_run_is_exact_although_a_photo_has_rotted_and_changes_nothing() => GrainScheduler.RunAsync(async () =>
     {
@@ -36,7 +36,7 @@ public sealed class PruningPlanTests : IDisposable
         var plan = await NewPruner(_aged.Vault.Store).RunAsync(isDryRun: true, Stop);
 
         Assert.Equal(files, Directory.GetFiles(_aged.Vault.Root, "*", SearchOption.AllDirectories));
-        Assert.Equal((1, 5), (plan.Packs, plan.Kept));
+        Assert.Equal((2, 5), (plan.Packs, plan.Kept));
         var done = await _aged.PruneAsync();
         Assert.Equal(plan with { Written = done.Written }, done);
         Assert.InRange(plan.Written, 1, done.Written);
@@ -52,7 +52,7 @@ public sealed class PruningPlanTests : IDisposable
         var plan = await NewPruner(_aged.Vault.Store, limits).RunAsync(isDryRun: true, Stop);
         var done = await NewPruner(_aged.Vault.Store, limits).RunAsync(isDryRun: false, Stop);
 
-        Assert.Equal((2, 3, 5), (plan.Packs, plan.Unplanned, done.Packs));
+        Assert.Equal((2, 4, 6), (plan.Packs, plan.Unplanned, done.Packs));
         var index = await _aged.Vault.ReadIndexAsync();
         Assert.All(index.Packs, pack => Assert.InRange(pack.Footer.Replaces?.Count ?? 0, 0, 1));
         Assert.Empty(index.Missing);
@@ -71,7 +71,7 @@ public sealed class PruningPlanTests : IDisposable
 
         var done = await NewPruner(_aged.Vault.Store, new() { StepPacks = 1, StepPacksPerSubscriber = 0 }).RunAsync(isDryRun: false, Stop);
 
-        Assert.Equal((5, 1), (done.Packs, done.Kept));
+        Assert.Equal((6, 1), (done.Packs, done.Kept));
     });
 
     /// <summary>Each subscriber has about 40 KB in the old packs, and a third of them fit into the limit.</summary>

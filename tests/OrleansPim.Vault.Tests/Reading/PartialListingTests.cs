@@ -164,7 +164,8 @@ public sealed class PartialListingTests : IDisposable
         await using (reader = await VaultReader.OpenAsync(store, ScratchSpace.In(), IdRange.All, Stop))
             await reader.OpenAllAsync(Stop);
 
-        Assert.Equal([(0, all), (8, all), (16, all)], seen);
+        // The first 16 days are read together, and have 17 packs.
+        Assert.Equal([(0, all), (17, all)], seen);
         Assert.Equal(all, reader.SortedPacks);
     });
 

@@ -193,15 +193,34 @@ public sealed class RunsAndBasesTests : IDisposable
     {
         await _aged.LiveAsync(days: 10);
         var (estimate, view) = (new RestoreEstimate(), await VaultView.ReadAsync(_aged.Vault.Store, _aged.Vault.Store, ScratchSpace.In(), based: null, Stop));
-        var cached = estimate.Of(view, added: 0, subscribers: 1_000_000, pieces: 2_190_000_000);
+        var size = new VaultSize(Packs: 10, Subscribers: 1_000_000, Pieces: 2_190_000_000);
+        estimate.Observe(view, added: 0, size);
+        var cached = estimate.Of(size)!;
         foreach (var folder in (string[])[RunManifest.Folder, BaseCatalog.Folder])
             Directory.Delete(Path.Combine(_aged.Vault.Root, folder), recursive: true);
         view = await VaultView.ReadAsync(_aged.Vault.Store, _aged.Vault.Store, ScratchSpace.In(), based: null, Stop);
 
-        var bare = estimate.Of(view, added: 0, subscribers: 1_000_000, pieces: 2_190_000_000);
+        estimate.Observe(view, added: 0, size);
+        var bare = estimate.Of(size)!;
 
         var (capacity, hour) = (new RestoreCapacity(Shards: 32, Cores: 32, IsCloud: true), TimeSpan.FromHours(1));
         Assert.True(cached.On(capacity) < hour && bare.On(capacity) > hour && bare.EachProcess > cached.EachProcess, $"{cached}; {bare}");
         Assert.Equal((1, 0), (cached.BaseShare, bare.BaseShare));
+    });
+
+    /// <summary>A million accounts without items were restored in 1,145 s, by one process on two cores.</summary>
+    [Fact]
+    public Task The_estimate_of_a_restore_follows_an_import_before_the_next_restore_test() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var estimate = new RestoreEstimate();
+        await using var view = await VaultView.ReadAsync(_aged.Vault.Store, _aged.Vault.Store, ScratchSpace.In(), based: null, Stop);
+        estimate.AddSubscriber(TimeSpan.FromMilliseconds(0.3), items: 0, isFromBase: false);
+        estimate.Observe(view, added: 0, new VaultSize(Packs: 5, Subscribers: 3, Pieces: 15));
+
+        var work = estimate.Of(new VaultSize(Packs: 100, Subscribers: 1_000_000, Pieces: 1_000_000))!;
+
+        Assert.InRange(work.On(new RestoreCapacity(Shards: 1, Cores: 2, IsCloud: false)).TotalSeconds, 1_145 / 2, 1_145 * 2);
+        Assert.InRange(work.BaseShare, 0, 0.001);
     });
 }

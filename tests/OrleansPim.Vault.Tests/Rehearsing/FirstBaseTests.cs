@@ -28,7 +28,7 @@ public sealed class FirstBaseTests : IDisposable
         var (note, share) = await _aged.Kept.AskAsync(async writer =>
         {
             writer.RestoreTestReadsPerDay = readsPerDay;
-            return (await writer.RehearseAsync(Interval, Stop), writer.Rehearsals.Work!.BaseShare);
+            return (await writer.RehearseAsync(Interval, Stop), writer.EstimateRestore()!.BaseShare);
         });
 
         Assert.Empty(note.Differing);

@@ -26,7 +26,7 @@ public sealed class ResumedRestoreTests : IDisposable
     public Task A_lost_history_is_reported_again_when_the_second_phase_is_repeated() => GrainScheduler.RunAsync(async () =>
     {
         await _aged.LiveAsync();
-        File.Delete(_aged.FilesIn(PackName.Folder)[1]);
+        File.Delete(_aged.SecondDaysPack);
         var regions = new RestoredRegions(_aged.Vault.Store);
         await regions.RunAsync();
         List<string> lacks = [.. regions.Lacks.Order(StringComparer.Ordinal)];
@@ -95,7 +95,7 @@ public sealed class ResumedRestoreTests : IDisposable
     public Task A_lost_history_leaves_a_whole_ledger_after_many_changes_between_the_phases() => GrainScheduler.RunAsync(async () =>
     {
         await _aged.LiveAsync();
-        File.Delete(_aged.FilesIn(PackName.Folder)[1]);
+        File.Delete(_aged.SecondDaysPack);
         var regions = await RunFirstPhaseAsync(_ => false);
         var silo = regions.NewSilo();
         await silo.ChangeManyTimesAsync(1_500);

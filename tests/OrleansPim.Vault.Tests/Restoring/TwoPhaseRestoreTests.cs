@@ -178,7 +178,7 @@ public sealed class TwoPhaseRestoreTests : IDisposable
         var content = new ContentReference { Sha256 = chunk.Value, Length = body.Length, Chunks = [chunk] };
         await _aged.Cluster.DriveAsync(_aged.Ann.World.ChangeAsync(StateWorld.NewContact("long") with { Body = null, Content = content }));
         await _aged.Kept.RunAsync();
-        var old = _aged.FilesIn(PackName.Folder)[^1];
+        var old = _aged.FilesIn(PackName.Folder)[^2];
         _aged.Cluster.Time.Advance(TimeSpan.FromDays(420));
         await _aged.PassAsync(days: 21);
         await _aged.MergeAsync();
@@ -264,7 +264,7 @@ public sealed class TwoPhaseRestoreTests : IDisposable
     public Task An_old_pack_that_is_gone_costs_only_the_history_and_is_reported() => GrainScheduler.RunAsync(async () =>
     {
         await _aged.LiveAsync();
-        File.Delete(_aged.FilesIn(PackName.Folder)[1]);
+        File.Delete(_aged.SecondDaysPack);
         var regions = new RestoredRegions(_aged.Vault.Store);
 
         var restored = await regions.RunAsync();

@@ -148,6 +148,7 @@ internal readonly struct RangeMap(RepeatedField<ScrubRange> ranges)
                 At = Math.Min(one.At, other.At),
                 Stamp = one.Stamp == other.Stamp ? one.Stamp : 0,
                 HasFailures = one.HasFailures || other.HasFailures,
+                HasSuspectPhotos = one.HasSuspectPhotos || other.HasSuspectPhotos,
                 Blobs = one.Blobs + other.Blobs,
                 Strays = ToStored(Sum([one.Strays, other.Strays])),
                 Undecided = ToStored(Sum([one.Undecided, other.Undecided])),

@@ -7,6 +7,7 @@ using OrleansPim.Replication.Repair.Encryption;
 using OrleansPim.Replication.Repair.Listing;
 using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Replication.Verification;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
@@ -37,6 +38,7 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     private long _done;
     private long _damaged;
     private int _failures;
+    private bool _hasPassedPhotos;
 
     /// <summary>The key after which the next page starts.</summary>
     public BlobKey? Cursor { get; private set; } = range.After;
@@ -62,6 +64,12 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     /// <summary>Whether photos are left unread, because the cycle only re-encrypts the other blobs.</summary>
     public bool SkipsPhotos { get; init; }
 
+    /// <summary>Selects the photos that are read; <see langword="null"/> for all.</summary>
+    public PhotoTurns? Turns { get; init; }
+
+    /// <summary>Whether the cycle found damage, and left photos unread that may have it too.</summary>
+    public bool HasSuspectPhotos => _hasPassedPhotos && Damaged > 0;
+
     private BlobConversion Conversion => field ??= new BlobConversion(region, _store, context);
 
     /// <summary>Reads the next blobs.</summary>
@@ -73,7 +81,8 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         _unreadable = null;
         var page = await _store.ListAsync(string.Empty, Cursor, limit, cancellationToken);
         var listed = page.Blobs.Where(blob => range.Reaches(blob.Key)).ToList();
-        var keys = listed.Where(blob => !(SkipsPhotos && BlobConversion.IsPhoto(blob))).Select(blob => blob.Key).ToList();
+        var keys = listed.Where(IsDue).Select(blob => blob.Key).ToList();
+        _hasPassedPhotos |= Turns is not null && keys.Count < listed.Count;
         await VerifyAsync(keys.FindAll(key => BlobCatalog.MethodOf(key) == RepairMethod.Immutable), cancellationToken);
         foreach (var together in keys.Where(key => Conversion.IsEncrypting && BlobCatalog.MethodOf(key) == RepairMethod.Register).Chunk(Lanes))
             await Task.WhenAll(together.Select(key => ConvertRecordAsync(key, cancellationToken)));
@@ -96,6 +105,13 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         {
             // An outage has ended, and has left this blob unreadable. The next step repairs it.
         }
+    }
+
+    private bool IsDue(BlobInfo blob)
+    {
+        if (!BlobConversion.IsPhoto(blob))
+            return true;
+        return !SkipsPhotos && (Turns?.IsDue($"{region.Name} {blob.Key}", blob.ModifiedAt) ?? true);
     }
 
     private async Task VerifyAsync(List<BlobKey> keys, CancellationToken cancellationToken)

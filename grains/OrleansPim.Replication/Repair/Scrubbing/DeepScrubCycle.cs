@@ -5,6 +5,7 @@ using OrleansPim.Replication.Repair.Listing;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Wire;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Replication.Verification;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
@@ -92,7 +93,7 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
     public async Task<bool> RunAsync(IReadOnlyList<Region> usable, CancellationToken cancellationToken)
     {
         Conversion.Observe();
-        var step = NewStep(KeyRange.Everything, usable, skipsPhotos: false);
+        var step = NewStep(KeyRange.Everything, usable, skipsPhotos: false, static _ => null);
         (_requested, _step) = ([.. step.Stores], null);
         var lastAnswer = step.StartedAt;
         while (step.Stores.Exists(store => !store.IsOver && store.Region.Standing.HasVote) && context.Clock.ElapsedSince(lastAnswer) < Patience)
@@ -130,8 +131,14 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
 
                     // Without its photos, the range is not verified, so the time and the failures of its last verification stay.
                     var verified = store.SkipsPhotos ? ResultOf(range, store.Region) ?? new RangeResult() : new RangeResult { At = step.Began };
-                    range.Results[store.Region.Name.Value] =
-                        new() { At = verified.At, HasFailures = verified.HasFailures || store.Failed > 0, Stamp = step.Stamp, Blobs = blobs };
+                    range.Results[store.Region.Name.Value] = new()
+                    {
+                        At = verified.At,
+                        HasFailures = verified.HasFailures || store.Failed > 0,
+                        HasSuspectPhotos = verified.HasSuspectPhotos || store.HasSuspectPhotos,
+                        Stamp = step.Stamp,
+                        Blobs = blobs,
+                    };
                 }
             },
             cancellationToken);
@@ -172,23 +179,41 @@ internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, S
     {
         var claim = await progress.ClaimAsync(
             static state => state.Verification,
-            (_, _, range) => DueIn(range).Max(region => (TimeSpan?)progress.AgeOf(ResultOf(range, region))),
+            (_, _, range) => DueIn(range).Max(region => (TimeSpan?)UrgencyOf(ResultOf(range, region))),
             cancellationToken);
-        return claim is var (keys, claimed) ? NewStep(keys, DueIn(claimed), skipsPhotos) : null;
+        return claim is var (keys, claimed) ? NewStep(keys, DueIn(claimed), skipsPhotos, region => TurnsAfter(ResultOf(claimed, region))) : null;
 
         IEnumerable<Region> DueIn(ScrubRange range) => usable.Where(region => !HasBrokenOff(region) && isDue(ResultOf(range, region)));
     }
 
-    private bool IsDue(RangeResult? result) =>
-        progress.IsDue(result, Interval) || (result is { HasFailures: true } && progress.IsDue(result, options.ScrubInterval)) || Conversion.IsDue(result);
+    private bool IsDue(RangeResult? result)
+    {
+        var isRetryDue = result is { HasFailures: true } && progress.IsDue(result, options.ScrubInterval);
+        var isRepeated = isRetryDue || result is { HasSuspectPhotos: true };
+        return isRepeated || progress.IsDue(result, Interval) || Conversion.IsDue(result);
+    }
+
+    private TimeSpan UrgencyOf(RangeResult? result) => result is { HasSuspectPhotos: true } ? TimeSpan.MaxValue : progress.AgeOf(result);
+
+    // A failure may concern a photo, and must not vanish because that photo's turn is over. A conversion needs all photos or none.
+    private PhotoTurns? TurnsAfter(RangeResult? last)
+    {
+        var needsAllPhotos = last is { HasFailures: true } or { HasSuspectPhotos: true } || Conversion.Target is { SkipsPhotos: false };
+        if (!options.ReadsPhotosInTurns || needsAllPhotos)
+            return null;
+        var visitedAt = last is { At: > 0 } ? DateTimeOffset.FromUnixTimeMilliseconds(last.At) : (DateTimeOffset?)null;
+        return new PhotoTurns(visitedAt, context.Time.GetUtcNow(), Interval);
+    }
 
     private bool IsTimeUp(Step step) => context.Clock.ElapsedSince(step.StartedAt) >= SharedProgress.Step;
 
-    private Step NewStep(KeyRange keys, IEnumerable<Region> due, bool skipsPhotos) =>
-        new(keys, [.. due.Select(region => new DeepScrub(region, regions, context, keys) { SkipsPhotos = skipsPhotos })], progress.Now, context.Clock.Timestamp)
-        {
-            Stamp = Conversion.Target?.Stamp ?? 0,
-        };
+    // The step's time is taken first, so that the next step's turns begin no later than this one's end.
+    private Step NewStep(KeyRange keys, IEnumerable<Region> due, bool skipsPhotos, Func<Region, PhotoTurns?> findTurns)
+    {
+        var began = progress.Now;
+        var stores = due.Select(region => new DeepScrub(region, regions, context, keys) { SkipsPhotos = skipsPhotos, Turns = findTurns(region) });
+        return new Step(keys, [.. stores], began, context.Clock.Timestamp) { Stamp = Conversion.Target?.Stamp ?? 0 };
+    }
 
     private async Task AdvanceAsync(List<DeepScrub> stores, int limit, CancellationToken cancellationToken) => await Task.WhenAll(
         stores.Where(store => !store.IsOver).Select(store => TryAsync(store, token => store.AdvanceAsync(limit, token), cancellationToken)));

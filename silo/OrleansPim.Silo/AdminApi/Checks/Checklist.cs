@@ -28,6 +28,8 @@ internal static class Checklist
             "Run pim status, and follow its advice on encryption.", facts => facts.CheckEncryption()),
         new ChecklistLine<ClusterFacts>("garbage-collection", "A complete garbage collection began within the last two days.",
             "Run pim gc. In a cluster, schedule it daily.", facts => facts.CheckGarbage()),
+        new ChecklistLine<ClusterFacts>("verification-budget", "The silos can verify the regions within the interval.",
+            "Raise Pim:Replication:VerificationBytesPerSecond, or add silos.", facts => facts.CheckVerification()),
         new ChecklistLine<VaultFacts>("vault-recent", "The backup is recent, and its verification and restore tests found no problem.",
             "Run pim vault run and pim vault status against the process that keeps the vault.", facts => facts.CheckBackup()),
         new ChecklistLine<VaultFacts>("vault-separate", "The vault shares no disk volume or storage account with a region or the data folder.",

@@ -20,6 +20,9 @@ internal sealed record ClusterFacts(
     private static readonly TimeSpan CollectionDeadline = TimeSpan.FromDays(2);
     private static readonly CheckFinding Unreadable = Unverified("The regions cannot be read now.");
 
+    /// <summary>The responding silo's settings for the verification; <see langword="null"/> if it does not verify.</summary>
+    public VerificationBudget? Verification { get; init; }
+
     private IReadOnlyList<HealthFinding> Findings => Status.Findings!;
 
     public CheckFinding CheckHealth() => Findings switch
@@ -82,6 +85,8 @@ internal sealed record ClusterFacts(
         { Unfinished.Count: > 0 and var count } => Unverified($"Subscribers whose collection failed or has to be continued: {count}. Run pim gc."),
         { Since: { } last } => Pass($"The last complete run began {Ages.Duration(Now - last)} ago."),
     };
+
+    public CheckFinding CheckVerification() => Verification?.Check(Status) ?? Unverified("This process does not verify the regions.");
 
     // A revoked owner keeps two-person approval on for a day, but cannot approve.
     public CheckFinding CheckOwners()

@@ -3,6 +3,7 @@ using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Security.Roles;
@@ -87,7 +88,10 @@ internal sealed class ProductionCheck(IServiceProvider node)
             await contact.RunAsync(cancellationToken);
         var status = node.GetRequiredService<StatusReader>().Report();
         var (processes, findings) = _settings.Node.Role == NodeRole.All ? CheckSingleNode() : await CheckClusterAsync(status, cancellationToken);
-        var facts = new ClusterFacts(_settings.Node, status, _time.GetUtcNow(), processes, operators, collection);
+        var facts = new ClusterFacts(_settings.Node, status, _time.GetUtcNow(), processes, operators, collection)
+        {
+            Verification = node.GetService<RegionScrubber>() is { } scrubber ? VerificationBudget.Of(_settings, scrubber.VerificationInterval) : null,
+        };
         findings.Add(ProcessFindings.For<ClusterFacts>(null, Checklist.Evaluate(facts)));
         return new CheckReport([.. Checklist.Lines.Select(line => line.Combine(findings))]) { Findings = status.Findings };
     }

@@ -7,6 +7,7 @@ using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Blobs;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;
@@ -68,6 +69,25 @@ internal sealed class VaultedSubscriber(SimulatedCluster cluster, IVaultStore va
             ContentType = "image/jpeg",
             Content = new ContentReference { Sha256 = chunk.Value, Length = photo.Length, Chunks = [chunk] },
         }));
+    }
+
+    /// <summary>Adds a video of different chunks, each long enough to count as a photo.</summary>
+    public async Task PutVideoAsync(string name, int chunks)
+    {
+        const int ChunkLength = 70_000;
+        var (store, video) = (new ContentChunks(World.Ledger.Blobs), new byte[chunks * ChunkLength]);
+        new Random(name.Sum(letter => letter)).NextBytes(video);
+        var hashes = new List<ChunkId>();
+        foreach (var chunk in video.Chunk(ChunkLength))
+            hashes.Add(await World.Cluster.DriveAsync(store.WriteAsync(chunk, condemnationsSeen: 0, Stop)));
+        var result = await World.Cluster.DriveAsync(World.ChangeAsync(new PutItem
+        {
+            Collection = CollectionId.Photos,
+            Name = new ItemName(name),
+            ContentType = "video/mp4",
+            Content = new ContentReference { Sha256 = $"{BlobHash.Of(video)}", Length = video.Length, Chunks = [.. hashes] },
+        }));
+        Assert.True(result.IsCommitted);
     }
 
     /// <summary>Adds a message to the scheduling inbox and a job to the outbox, each with a chunk of its own.</summary>

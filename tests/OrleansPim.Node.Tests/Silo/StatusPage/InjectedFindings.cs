@@ -72,6 +72,7 @@ internal sealed record InjectedFindings(string Kind, string Urgency, Func<Status
         Vault("pruning-check-failed", "now", vault => vault with { HasPruningFailedCheck = true }),
         Vault("vault-stopped", "now", vault => vault with { Behind = TimeSpan.FromMinutes(196) }),
         Vault("vault-behind", "soon", vault => vault with { Behind = TimeSpan.FromMinutes(16) }),
+        Vault("vault-photos-behind", "soon", vault => vault with { Behind = TimeSpan.FromHours(25), PhotoDelay = TimeSpan.FromHours(25) }),
         Vault("vault-failing", "soon", vault => vault with { Error = "No space left on device." }),
         Vault("vault-gone", "soon", vault => vault with { IsGone = true, Error = "The vault is gone." }),
         Vault("vault-postponed", "wait", vault => vault with { Postponed = 1 }),

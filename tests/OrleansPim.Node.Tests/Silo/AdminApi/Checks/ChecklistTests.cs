@@ -83,6 +83,21 @@ public sealed class ChecklistTests(RunningNode node)
     public void Collection_counts_for_two_days(int daysAgo, string result) =>
         Assert.Equal(result, (Cluster with { Collection = new() { Since = Now.AddDays(-daysAgo) } }).CheckGarbage().Result);
 
+    /// <summary>The sizing example: three silos, and a million subscribers with 200 MB of photos each.</summary>
+    [Theory, InlineData(false, "fail"), InlineData(true, "pass")]
+    public void The_default_budget_verifies_200_terabytes_only_in_turns(bool readsPhotosInTurns, string result)
+    {
+        var places = Status.Regions.Select(region => new PlaceReport($"region {region.Name}", 202_000_000_000_000, null));
+        var room = new RoomReport([.. places, new PlaceReport("vault", long.MaxValue / 2, null)]) { Census = new CensusReport(Now, 1, 1_000_000, 1, 0, 0) };
+        var facts = Cluster with
+        {
+            Status = Status with { Room = room, Silos = new SilosReport(3, 3, []) },
+            Verification = new VerificationBudget(TimeSpan.FromDays(30), 64 * 1024 * 1024, readsPhotosInTurns),
+        };
+
+        Assert.Equal(result, facts.CheckVerification().Result);
+    }
+
     [Fact]
     public void Collection_that_failed_for_a_subscriber_does_not_pass() =>
         Assert.Equal("unverified", (Cluster with { Collection = new() { Since = Now, Unfinished = ["ann"] } }).CheckGarbage().Result);

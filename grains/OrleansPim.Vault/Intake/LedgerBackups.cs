@@ -1,0 +1,218 @@
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Vault.History;
+
+namespace OrleansPim.Vault.Intake;
+
+/// <summary>Decides which ledgers each run backs up, and in which order, so that nobody's contacts wait for another subscriber's photos.</summary>
+/// <remarks>
+/// A run has two phases, and writes its packs after each. The first backs up every changed ledger as far as its first new photo. The second works on the
+/// <see cref="PhotoBacklog"/> until its time is up. Not thread-safe.
+/// </remarks>
+internal sealed class LedgerBackups(TimeProvider time)
+{
+    private const int Concurrency = 8;
+
+    /// <summary>The least time between two checks of all ledgers that restore tests cause.</summary>
+    private static readonly TimeSpan SearchInterval = TimeSpan.FromDays(1);
+
+    private readonly SortedSet<string> _forked = new(StringComparer.Ordinal);
+    private readonly PendingContent _pending = new();
+    private readonly PhotoBacklog _backlog = new();
+
+    // The subscribers for which a restore test found data missing. The value is true until a run has backed that data up again.
+    private readonly Dictionary<LedgerId, bool> _missing = [];
+    private HeadWatch _heads = new();
+    private bool _checksAll;
+    private DateTimeOffset _searchedAt = DateTimeOffset.MinValue;
+
+    // The ledgers outside the backlog are complete up to this time.
+    private DateTimeOffset? _completeAt;
+
+    /// <summary>The subscribers whose ledgers do not continue the vault's history.</summary>
+    public IReadOnlySet<string> Forked => _forked;
+
+    /// <summary>The subscribers whose backup the last run did not finish: they were postponed, or wait for their photos.</summary>
+    public IReadOnlySet<string> Unfinished { get; private set; } = new HashSet<string>();
+
+    /// <summary>Makes the next run examine all ledgers, and check their earlier content too.</summary>
+    public void CheckAll()
+    {
+        _heads = new HeadWatch();
+        _checksAll = true;
+    }
+
+    /// <summary>Backs up the changed ledgers, and then the backlog.</summary>
+    /// <param name="target">The regions, and the vault.</param>
+    /// <param name="startedAt">The run's start.</param>
+    /// <param name="startPhotos">Starts the time for the backlog, and returns whether it is over.</param>
+    /// <param name="cancellationToken">Stops it; what was written stays.</param>
+    /// <exception cref="QuorumUnavailableException">Too few regions answer to know what changed.</exception>
+    /// <exception cref="Storage.VaultUnavailableException">The vault cannot be written; the next run retries all these ledgers.</exception>
+    public async Task<VaultRun> RunAsync(BackupTarget target, DateTimeOffset startedAt, Func<Func<bool>> startPhotos, CancellationToken cancellationToken)
+    {
+        var postponed = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var ledger in _pending.FindDue(target.Regions.Regions, startedAt))
+            _heads.Forget(ledger);
+        var changes = await _heads.FindAsync(target.Regions, cancellationToken);
+        AddDueChecks(changes);
+        await TakeChangesAsync(target, changes, postponed, cancellationToken);
+        var hasMore = await TakeBacklogAsync(target, startPhotos(), postponed, cancellationToken);
+
+        if (postponed.Count == 0)
+            _completeAt = startedAt;
+        var waiting = _backlog.Waiting.ToList();
+        Unfinished = postponed.Keys.Concat(waiting).ToHashSet(StringComparer.Ordinal);
+        return new VaultRun(startedAt, changes.Count, target.Sink.Written, postponed)
+        {
+            HasMore = hasMore,
+            Waiting = waiting.Count,
+            Unchecked = _backlog.Unchecked,
+            CompleteAt = _backlog.FindCompleteAt(_completeAt),
+        };
+    }
+
+    /// <inheritdoc cref="LedgerIntake.AcceptAsync"/>
+    public async Task AcceptAsync(BackupTarget target, LedgerId ledger, string reason, bool retakesContent, CancellationToken cancellationToken)
+    {
+        var intake = new LedgerIntake(target.Regions, target.Tips.Of(ledger), target.Sink) { RetakesContent = retakesContent };
+        await intake.AcceptAsync(reason, cancellationToken);
+        if (intake.HasPendingContent)
+            _pending.Add(ledger);
+        await target.Sink.FlushAsync(cancellationToken);
+        _forked.Remove(ledger.Value);
+    }
+
+    /// <summary>Has the data that restore tests found missing backed up again.</summary>
+    /// <param name="missing">The subscribers for which the last tests found data missing.</param>
+    /// <param name="differing">All subscribers whose last test failed.</param>
+    /// <returns>Whether one of the findings is new.</returns>
+    public bool AddFindings(IEnumerable<LedgerId> missing, IReadOnlyDictionary<string, string> differing)
+    {
+        var now = time.GetUtcNow();
+        foreach (var healed in _missing.Keys.Where(ledger => !differing.ContainsKey(ledger.Value)).ToList())
+        {
+            // The tests are a sample. A backup that left out this subscriber's data may have left out anybody's.
+            _missing.Remove(healed, out var isWaiting);
+            if (isWaiting || (now - _searchedAt).Duration() < SearchInterval)
+                continue;
+            CheckAll();
+            _searchedAt = now;
+        }
+
+        // Once for each finding: data that the regions lack too stays missing.
+        List<LedgerId> found = [.. missing.Where(ledger => differing.ContainsKey(ledger.Value) && _missing.TryAdd(ledger, true))];
+        found.ForEach(_heads.Forget);
+        return found.Count > 0;
+    }
+
+    private static Task ForEachAsync(IEnumerable<LedgerId> ledgers, Func<LedgerId, CancellationToken, ValueTask> takeAsync, CancellationToken cancellationToken)
+    {
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = Concurrency,
+            CancellationToken = cancellationToken,
+            TaskScheduler = TaskScheduler.Current,
+        };
+        return Parallel.ForEachAsync(ledgers, options, takeAsync);
+    }
+
+    // From here on the backlog remembers the checks, whatever becomes of this run.
+    private void AddDueChecks(IReadOnlyList<HeadChange> changes)
+    {
+        foreach (var ledger in changes.Select(change => change.Ledger))
+        {
+            if (_checksAll || _missing.GetValueOrDefault(ledger) || _pending.IsDue(ledger))
+                _backlog.AddCheck(ledger, _completeAt);
+        }
+
+        _checksAll = false;
+        _pending.ClearDue();
+    }
+
+    private async Task TakeChangesAsync(
+        BackupTarget target, IReadOnlyList<HeadChange> changes, SortedDictionary<string, string> postponed, CancellationToken cancellationToken)
+    {
+        await ForEachAsync(changes.Select(change => change.Ledger), TakeAsync, cancellationToken);
+        await target.Sink.FlushAsync(cancellationToken);
+
+        // The changes count as backed up, or as part of the backlog, only now that their packs are written.
+        foreach (var change in changes.Where(change => !postponed.ContainsKey(change.Ledger.Value)))
+            _heads.Take(change);
+
+        async ValueTask TakeAsync(LedgerId ledger, CancellationToken stop)
+        {
+            var intake = new LedgerIntake(target.Regions, target.Tips.Of(ledger), target.Sink) { DefersPhotos = true };
+            var failure = await TryTakeAsync(intake, ledger, isThorough: false, stop);
+            if (failure is not null)
+                postponed.Add(ledger.Value, failure);
+            else if (intake.IsCut)
+                _backlog.AddWaiting(ledger, _completeAt);
+        }
+    }
+
+    // Returns whether the time was too short.
+    private async Task<bool> TakeBacklogAsync(
+        BackupTarget target, Func<bool> isTimeUp, SortedDictionary<string, string> postponed, CancellationToken cancellationToken)
+    {
+        var due = _backlog.Plan().Where(ledger => !postponed.ContainsKey(ledger.Value)).ToList();
+        var finished = new List<LedgerId>();
+        var failed = 0;
+
+        // The first ledger always gets its turn, so that every run makes progress.
+        await ForEachAsync(due.TakeWhile((_, index) => index == 0 || !isTimeUp()), TakeAsync, cancellationToken);
+        await target.Sink.FlushAsync(cancellationToken);
+        foreach (var ledger in finished)
+        {
+            if (_backlog.NeedsCheck(ledger) && _missing.ContainsKey(ledger))
+                _missing[ledger] = false;
+            _backlog.Remove(ledger);
+        }
+
+        return finished.Count + failed < due.Count;
+
+        async ValueTask TakeAsync(LedgerId ledger, CancellationToken stop)
+        {
+            var intake = new LedgerIntake(target.Regions, target.Tips.Of(ledger), target.Sink) { IsTimeUp = isTimeUp };
+            var failure = await TryTakeAsync(intake, ledger, _backlog.NeedsCheck(ledger), stop);
+            if (failure is not null)
+            {
+                postponed.Add(ledger.Value, failure);
+                failed++;
+            }
+
+            if (failure is null && !intake.IsCut)
+                finished.Add(ledger);
+            else
+                _backlog.Requeue(ledger);
+        }
+    }
+
+    // Returns why the ledger is postponed, or null.
+    private async Task<string?> TryTakeAsync(LedgerIntake intake, LedgerId ledger, bool isThorough, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await intake.RunAsync(isThorough, cancellationToken))
+                _forked.Remove(ledger.Value);
+            else
+                _forked.Add(ledger.Value);
+            return null;
+        }
+        catch (ReplicationException exception)
+        {
+            return exception.Message;
+        }
+        finally
+        {
+            if (intake.HasPendingContent)
+                _pending.Add(ledger);
+        }
+    }
+}
+
+/// <summary>What one backup reads and writes.</summary>
+/// <param name="Regions">What all ledgers share; only read.</param>
+/// <param name="Tips">How far each subscriber's backup reaches.</param>
+/// <param name="Sink">Writes into the vault.</param>
+internal sealed record BackupTarget(LedgerSettings Regions, VaultTips Tips, PackSink Sink);

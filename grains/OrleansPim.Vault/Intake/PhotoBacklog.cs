@@ -1,0 +1,68 @@
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Vault.Intake;
+
+/// <summary>The ledgers whose backup may take long: those that wait for their photos, and those whose earlier content must be checked.</summary>
+/// <remarks>It is only in memory. After a restart, the tips show which ledgers are behind. Not thread-safe.</remarks>
+internal sealed class PhotoBacklog
+{
+    private readonly Dictionary<LedgerId, Item> _items = [];
+    private long _lastPlace;
+
+    /// <summary>The subscribers whose newer entries wait for their photos.</summary>
+    public IEnumerable<string> Waiting => _items.Where(pair => pair.Value.IsWaiting).Select(pair => pair.Key.Value);
+
+    /// <summary>The number of ledgers whose earlier content is still to be checked.</summary>
+    public int Unchecked => _items.Values.Count(item => item.NeedsCheck);
+
+    /// <summary>Adds a ledger whose backup stopped at a photo.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="completeAt">The time up to which its backup is complete; <see langword="null"/> if that is unknown.</param>
+    public void AddWaiting(LedgerId ledger, DateTimeOffset? completeAt) => _items[ledger] = FindOrCreate(ledger, completeAt) with { IsWaiting = true };
+
+    /// <summary>Adds a ledger whose earlier content may be missing in the vault.</summary>
+    /// <inheritdoc cref="AddWaiting"/>
+    public void AddCheck(LedgerId ledger, DateTimeOffset? completeAt) => _items[ledger] = FindOrCreate(ledger, completeAt) with { NeedsCheck = true };
+
+    public bool NeedsCheck(LedgerId ledger) => _items[ledger].NeedsCheck;
+
+    /// <summary>Sends a ledger whose turn ended early behind all others, including those that are added later.</summary>
+    public void Requeue(LedgerId ledger) => _items[ledger] = _items[ledger] with { HadTurn = true, Place = ++_lastPlace };
+
+    /// <summary>Removes a ledger whose backup is in the vault.</summary>
+    public void Remove(LedgerId ledger)
+    {
+        _items.Remove(ledger);
+        if (_items.Count == 0)
+            _items.TrimExcess();
+    }
+
+    /// <summary>The time up to which all ledgers are complete; <see langword="null"/> if that is unknown.</summary>
+    /// <param name="others">That time for the ledgers outside the backlog.</param>
+    public DateTimeOffset? FindCompleteAt(DateTimeOffset? others)
+    {
+        if (others is null || _items.Values.Any(item => item.CompleteAt is null))
+            return null;
+        return _items.Values.Select(item => item.CompleteAt).Append(others).Min();
+    }
+
+    /// <summary>The order of the next turns. Waiting ledgers and checks alternate, so that neither kind holds up the other.</summary>
+    public IReadOnlyList<LedgerId> Plan()
+    {
+        var byKind = _items.OrderBy(pair => pair.Value.HadTurn).ThenBy(pair => pair.Value.Place).ToLookup(pair => pair.Value.IsWaiting, pair => pair.Key);
+        var numbered = byKind[true].Index().Concat(byKind[false].Index());
+        return [.. numbered.OrderBy(pair => pair.Index).Select(pair => pair.Item)];
+    }
+
+    private Item FindOrCreate(LedgerId ledger, DateTimeOffset? completeAt) =>
+        _items.TryGetValue(ledger, out var item) ? item : new Item(completeAt, ++_lastPlace);
+
+    private readonly record struct Item(DateTimeOffset? CompleteAt, long Place)
+    {
+        public bool IsWaiting { get; init; }
+
+        public bool NeedsCheck { get; init; }
+
+        public bool HadTurn { get; init; }
+    }
+}
