@@ -10,6 +10,7 @@ using OrleansPim.Benchmarks.Homes;
 using OrleansPim.Benchmarks.Invitations;
 using OrleansPim.Benchmarks.Layers;
 using OrleansPim.Benchmarks.Memory;
+using OrleansPim.Benchmarks.Million;
 using OrleansPim.Benchmarks.Nodes;
 using OrleansPim.Benchmarks.Pages;
 using OrleansPim.Benchmarks.Peers;
@@ -146,6 +147,10 @@ if (args is [DisasterStep.Name, var step, var vault, var work, var count])
     return 0;
 }
 
+// It takes hours, so "all" leaves it out.
+if (args is ["million", ..])
+    return await MillionBenchmark.RunAsync(args[1..], CancellationToken.None);
+
 if (args is ["invitations", ['-', ..], ..])
     return await InvitationsBenchmark.RunAsync(args[1..], CancellationToken.None);
 
@@ -172,7 +177,8 @@ if (args is [BareNodeProgram.Name, var siloPort, var gatewayPort])
 string[] chosen = args is [] or ["all"] ? [.. benchmarks.Keys] : args;
 if (chosen.Except(benchmarks.Keys).ToList() is { Count: > 0 } unknown)
 {
-    AnsiConsole.MarkupLineInterpolated($"[red]No benchmark is named {string.Join(", ", unknown)}.[/] There are: {string.Join(", ", benchmarks.Keys)}.");
+    var names = string.Join(", ", benchmarks.Keys.Append("million"));
+    AnsiConsole.MarkupLineInterpolated($"[red]No benchmark is named {string.Join(", ", unknown)}.[/] There are: {names}.");
     return 2;
 }
 

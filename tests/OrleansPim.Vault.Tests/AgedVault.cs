@@ -36,7 +36,7 @@ internal sealed class AgedVault : IDisposable
 
     public KeptVault Kept => _kept;
 
-    /// <summary>The path of the first pack with all three subscribers. The first day has two packs, because Ann's photo waits for the others.</summary>
+    /// <summary>The path of the second day's pack. The first day has two packs, because Ann's photo waits for the others.</summary>
     public string SecondDaysPack => FilesIn(PackName.Folder)[2];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

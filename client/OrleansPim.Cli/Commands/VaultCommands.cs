@@ -68,8 +68,9 @@ internal static class VaultCommands
             printer.Line($"NOT UP TO DATE: {report.Error}");
         if (report.Orders is not null)
             printer.Line($"AUDIT LOG: {report.Orders} The vault's folder 'orders' may have the only copy of these entries.");
+        var repair = report.Unchecked > 0 ? "is being backed up again, and the backup lacks it until then" : "was backed up again";
         foreach (var pack in report.Damaged)
-            printer.Line($"DAMAGED: {pack} The data that the regions still hold was backed up again.");
+            printer.Line($"DAMAGED: {pack} The data that the regions still hold {repair}.");
         foreach (var file in report.Unsealed)
             printer.Line($"UNSEALED: {file} is ignored because the vault process did not authenticate (seal) it.");
         foreach (var id in report.Forked)

@@ -94,7 +94,7 @@ namespace OrleansPim.Replication.Garbage;
 /// </item>
 /// <item>
 /// One condemnation may both add a blob and permit its delete: G1 asks only for a listing before it, and for a predecessor without a reference. So once a
-/// full list has had its grace, the run deletes the garbage that did not fit, one list for each round. It leaves blobs that were written within the grace.
+/// full list has had its grace, the run deletes the content that did not fit, one list for each round. It leaves chunks that were written within the grace.
 /// </item>
 /// <item>Two collectors fence each other like any two writers. The deletes that the loser has already sent obey G1, so the proof covers them.</item>
 /// <item>A weak region keeps its garbage, and the others are collected (<see cref="GarbageRegions"/>). A later run condemns the remaining copies.</item>
@@ -118,6 +118,9 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
 {
     /// <summary>The rounds of one run, besides one for each list of its garbage. Each round lists the regions once.</summary>
     private const int SpareRounds = 200;
+
+    /// <summary>The most lists for which a run gets a round, because each round lists all remaining blobs.</summary>
+    private const int MaximumLists = 1_000;
 
     private readonly CollectedGarbage _result = new();
 
@@ -161,7 +164,7 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
         var regions = new GarbageRegions(settings, id, check, _result);
         IReadOnlyCollection<BlobKey>? candidates = condemnsMore ? null : [];
         _hasOverflow = false;
-        for (var round = 1; round <= SpareRounds + ((candidates?.Count ?? 0) / ListLength); round++)
+        for (var round = 1; round <= SpareRounds + Math.Min(MaximumLists, (candidates?.Count ?? 0) / ListLength); round++)
         {
             var listedAfter = race.Head.Condemnations;
             var copies = await regions.ListAsync(race.Head, referenced.Contains, cancellationToken);
@@ -214,7 +217,7 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
         if (deletable.Count == 0)
         {
             var garbage = round.Candidates.Where(key => round.IsDeletable(key) && !stillStored.Contains(key));
-            var overdue = garbage.Where(key => !round.Copies.IsWrittenAfter(key, now - round.Grace));
+            var overdue = garbage.Where(key => IsContent(key) && !round.Copies.IsWrittenAfter(key, now - round.Grace));
             return DeleteOverflow(head, stillStored, overdue) ?? Condemn(head, stillStored, garbage);
         }
 
@@ -228,6 +231,9 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
         // blobs that have no copy left (G2).
         return new Step(head.Condemning(stillStored.Order(), head.CondemnedAt), Deletable: deletable) { WasFull = head.Condemned.Count >= ListLength };
     }
+
+    // An old segment may have become garbage a moment ago, and a backup may still be reading it.
+    private static bool IsContent(BlobKey key) => key.Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal);
 
     // G1 in one condemnation. The list keeps its date, so a later run finishes an interrupted one without a new grace.
     private Step? DeleteOverflow(LedgerHead head, HashSet<BlobKey> stillStored, IEnumerable<BlobKey> overdue)

@@ -13,6 +13,9 @@ internal sealed class LedgerBackups(TimeProvider time)
 {
     private const int Concurrency = 8;
 
+    /// <summary>The chunks of a ledger's first turn in the backlog, which are enough for the photos of an ordinary day.</summary>
+    private const int FirstTurnChunks = 64;
+
     /// <summary>The least time between two checks of all ledgers that restore tests cause.</summary>
     private static readonly TimeSpan SearchInterval = TimeSpan.FromDays(1);
 
@@ -155,12 +158,25 @@ internal sealed class LedgerBackups(TimeProvider time)
     private async Task<bool> TakeBacklogAsync(
         BackupTarget target, Func<bool> isTimeUp, SortedDictionary<string, string> postponed, CancellationToken cancellationToken)
     {
-        var due = _backlog.Plan().Where(ledger => !postponed.ContainsKey(ledger.Value)).ToList();
-        var finished = new List<LedgerId>();
-        var failed = 0;
+        for (var pass = 0; _backlog.Ledgers.Any(ledger => !postponed.ContainsKey(ledger.Value)); pass++)
+        {
+            if (pass > 0 && isTimeUp())
+                return true;
+            await GiveTurnsAsync(target, isTimeUp, postponed, cancellationToken);
+        }
 
-        // The first ledger always gets its turn, so that every run makes progress.
-        await ForEachAsync(due.TakeWhile((_, index) => index == 0 || !isTimeUp()), TakeAsync, cancellationToken);
+        return false;
+    }
+
+    // First turns are short, and further turns run beside them. So neither a video nor a stream of single photos can starve the other.
+    private async Task GiveTurnsAsync(
+        BackupTarget target, Func<bool> isTimeUp, SortedDictionary<string, string> postponed, CancellationToken cancellationToken)
+    {
+        var (first, further) = (FindDue(hadTurn: false), FindDue(hadTurn: true));
+        var finished = new List<LedgerId>();
+        await Task.WhenAll(
+            ForEachAsync(first, (ledger, stop) => TakeAsync(ledger, FirstTurnChunks, stop), cancellationToken),
+            ForEachAsync(further, (ledger, stop) => TakeAsync(ledger, int.MaxValue, stop), cancellationToken));
         await target.Sink.FlushAsync(cancellationToken);
         foreach (var ledger in finished)
         {
@@ -169,18 +185,16 @@ internal sealed class LedgerBackups(TimeProvider time)
             _backlog.Remove(ledger);
         }
 
-        return finished.Count + failed < due.Count;
+        // The first ledger of each queue always gets its turn, so that every run makes progress.
+        IEnumerable<LedgerId> FindDue(bool hadTurn) =>
+            _backlog.Plan(hadTurn).Where(ledger => !postponed.ContainsKey(ledger.Value)).TakeWhile((_, index) => index == 0 || !isTimeUp());
 
-        async ValueTask TakeAsync(LedgerId ledger, CancellationToken stop)
+        async ValueTask TakeAsync(LedgerId ledger, int chunks, CancellationToken stop)
         {
-            var intake = new LedgerIntake(target.Regions, target.Tips.Of(ledger), target.Sink) { IsTimeUp = isTimeUp };
+            var intake = new LedgerIntake(target.Regions, target.Tips.Of(ledger), target.Sink) { IsTimeUp = isTimeUp, MaximumChunks = chunks };
             var failure = await TryTakeAsync(intake, ledger, _backlog.NeedsCheck(ledger), stop);
             if (failure is not null)
-            {
                 postponed.Add(ledger.Value, failure);
-                failed++;
-            }
-
             if (failure is null && !intake.IsCut)
                 finished.Add(ledger);
             else

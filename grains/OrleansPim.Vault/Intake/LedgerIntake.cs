@@ -25,7 +25,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     private readonly HashSet<BlobHash> _taken = [];
     private HashSet<BlobHash>? _stored;
     private bool _needsNewKey;
-    private bool _hasCopied;
+    private int _copied;
 
     /// <summary>Whether content is copied although the vault has it: an unreadable pack may end the account, and with it those copies.</summary>
     public bool RetakesContent { get; init; }
@@ -36,7 +36,10 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     /// <summary>Tells when to stop copying. At least one chunk is copied, so that every intake makes progress.</summary>
     public Func<bool> IsTimeUp { get; init; } = static () => false;
 
-    /// <summary>Whether the intake stopped early, because of <see cref="DefersPhotos"/> or <see cref="IsTimeUp"/>.</summary>
+    /// <summary>The most chunks that are copied.</summary>
+    public int MaximumChunks { get; init; } = int.MaxValue;
+
+    /// <summary>Whether the intake stopped early, because of one of these limits.</summary>
     public bool IsCut { get; private set; }
 
     /// <summary>Whether a chunk was left out because it is pending.</summary>
@@ -182,9 +185,8 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
                 throw new CorruptReplicasException($"The history of ledger {known.Subscriber} has a gap between entries {tip.Sequence} and {first.Sequence}.");
             if (first.PreviousHash != tip.Hash)
                 return false;
-            if (!await TryTakeContentAsync(run, cancellationToken))
+            if (!await TryTakeRunAsync(run, PieceKind.Entries, cancellationToken))
                 break;
-            await sink.AddAsync(pack => pack.Add(known.Subscriber, PieceKind.Entries, run), cancellationToken);
             tip = new EntryChain(last.Sequence, last.Hash);
         }
 
@@ -204,6 +206,23 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         return await TakeEntriesAsync(head, at, cancellationToken);
     }
 
+    // Returns false if the intake is cut. The entries before the first missing photo are written even then.
+    private async Task<bool> TryTakeRunAsync(IReadOnlyList<Entry> run, PieceKind kind, CancellationToken cancellationToken)
+    {
+        if (await TryTakeContentAsync(run, cancellationToken))
+        {
+            await sink.AddAsync(pack => pack.Add(known.Subscriber, kind, run), cancellationToken);
+            return true;
+        }
+
+        var before = run.TakeWhile(entry => !SubscriberState.PhotosOf(entry).Any(IsNeeded)).ToList();
+        var hasContent = await TryTakeContentAsync(before, cancellationToken);
+        if (hasContent && before.Count > 0)
+            await sink.AddAsync(pack => pack.Add(known.Subscriber, kind, before), cancellationToken);
+        IsCut = true;
+        return false;
+    }
+
     private Task<bool> TryTakeContentAsync(SubscriberState state, CancellationToken cancellationToken) =>
         TryTakeContentAsync(state.Chunks(), state.PhotoChunks(), cancellationToken);
 
@@ -218,7 +237,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         IsCut = DefersPhotos && needed.Count > 0 && photos.Any(IsNeeded);
         foreach (var chunk in needed)
         {
-            IsCut |= _hasCopied && IsTimeUp();
+            IsCut |= _copied >= MaximumChunks || (_copied > 0 && IsTimeUp());
             if (IsCut)
                 return false;
             _taken.Add(chunk);
@@ -226,7 +245,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
                 continue;
             await CreateDueKeyAsync(cancellationToken);
             await sink.AddChunkAsync(known.Subscriber, content, cancellationToken);
-            _hasCopied = true;
+            _copied++;
         }
 
         return true;
@@ -264,9 +283,8 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
             after = tip.Sequence;
         await foreach (var run in LedgerRuns.ReadAsync(_blobs, head, after, cancellationToken))
         {
-            if (!await TryTakeContentAsync(run, cancellationToken))
+            if (!await TryTakeRunAsync(run, PieceKind.Fork, cancellationToken))
                 break;
-            await sink.AddAsync(pack => pack.Add(known.Subscriber, PieceKind.Fork, run), cancellationToken);
         }
     }
 }

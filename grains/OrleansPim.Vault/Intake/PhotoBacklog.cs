@@ -9,6 +9,8 @@ internal sealed class PhotoBacklog
     private readonly Dictionary<LedgerId, Item> _items = [];
     private long _lastPlace;
 
+    public IEnumerable<LedgerId> Ledgers => _items.Keys;
+
     /// <summary>The subscribers whose newer entries wait for their photos.</summary>
     public IEnumerable<string> Waiting => _items.Where(pair => pair.Value.IsWaiting).Select(pair => pair.Key.Value);
 
@@ -26,7 +28,7 @@ internal sealed class PhotoBacklog
 
     public bool NeedsCheck(LedgerId ledger) => _items[ledger].NeedsCheck;
 
-    /// <summary>Sends a ledger whose turn ended early behind all others, including those that are added later.</summary>
+    /// <summary>Sends a ledger whose turn ended early to the end of the queue for further turns.</summary>
     public void Requeue(LedgerId ledger) => _items[ledger] = _items[ledger] with { HadTurn = true, Place = ++_lastPlace };
 
     /// <summary>Removes a ledger whose backup is in the vault.</summary>
@@ -46,10 +48,11 @@ internal sealed class PhotoBacklog
         return _items.Values.Select(item => item.CompleteAt).Append(others).Min();
     }
 
-    /// <summary>The order of the next turns. Waiting ledgers and checks alternate, so that neither kind holds up the other.</summary>
-    public IReadOnlyList<LedgerId> Plan()
+    /// <summary>The order of the first turns, or of further ones. Waiting ledgers and checks alternate, so that neither kind holds up the other.</summary>
+    public IReadOnlyList<LedgerId> Plan(bool hadTurn)
     {
-        var byKind = _items.OrderBy(pair => pair.Value.HadTurn).ThenBy(pair => pair.Value.Place).ToLookup(pair => pair.Value.IsWaiting, pair => pair.Key);
+        var queue = _items.Where(pair => pair.Value.HadTurn == hadTurn).OrderBy(pair => pair.Value.Place);
+        var byKind = queue.ToLookup(pair => pair.Value.IsWaiting, pair => pair.Key);
         var numbered = byKind[true].Index().Concat(byKind[false].Index());
         return [.. numbered.OrderBy(pair => pair.Index).Select(pair => pair.Item)];
     }

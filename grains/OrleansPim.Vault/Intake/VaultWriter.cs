@@ -227,6 +227,13 @@ internal sealed class VaultWriter : IAsyncDisposable
     public Task<PruningStatus> ReadPruningAsync(CancellationToken cancellationToken) =>
         PruningStatus.ReadAsync(_store, _keys.Seals, Index, _settings.Time.GetUtcNow(), cancellationToken);
 
+    /// <summary>Stops the verification and the daily listing, and discards their failures. Later calls start them again.</summary>
+    public async Task StopSideTasksAsync()
+    {
+        await _verification.DisposeAsync();
+        await _listing.DisposeAsync();
+    }
+
     /// <summary>Stops the work beside the backups, and deletes the scratch files.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -285,6 +292,7 @@ internal sealed class VaultWriter : IAsyncDisposable
 
     private async Task LookAroundAsync(LedgerSettings regions, DateTimeOffset now, CancellationToken cancellationToken)
     {
+        _listing.Pause = Pace.Pause;
         var listing = await _listing.AdvanceAsync(
             stop => DailyListing.ReadAsync(regions, _store, _keys, Index, _cache.Scratch, stop), Patience, cancellationToken);
 
@@ -336,12 +344,6 @@ internal sealed class VaultWriter : IAsyncDisposable
     {
         await RecheckAsync(cancellationToken);
         await RenewAsync(cancellationToken);
-    }
-
-    private async Task StopSideTasksAsync()
-    {
-        await _verification.DisposeAsync();
-        await _listing.DisposeAsync();
     }
 
     // Rebuilds the index. The next runs check all ledgers, and back up again any data that the new index lacks.

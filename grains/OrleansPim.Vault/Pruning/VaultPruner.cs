@@ -52,7 +52,7 @@ namespace OrleansPim.Vault.Pruning;
 /// <item>Case 8: the pruning is interrupted. The cases above hold after each deletion, and the next pruning trusts nothing of this one (P3).</item>
 /// </list>
 /// <para>
-/// <b>Limits.</b> A pruning knows only the forks that a backup has found. In case 6, the regions have the only copy of the chunk until the next backup,
+/// <b>Limits.</b> A pruning knows only the forks that a backup has found. In case 6, the regions have the only copy of the chunk until a later backup,
 /// and an end or acceptance that is still being uploaded when S is written goes unseen; the vault process then ends the account or reports the fork again.
 /// </para>
 /// </remarks>

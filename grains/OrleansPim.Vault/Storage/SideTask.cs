@@ -14,6 +14,9 @@ internal sealed class SideTask<T>(TimeProvider time) : IAsyncDisposable
     /// <summary>Whether work has started whose result was not taken yet.</summary>
     public bool IsStarted => _running is not null;
 
+    /// <summary>Ends all waits without an exception, and lets the work continue.</summary>
+    public CancellationToken Pause { get; set; }
+
     /// <summary>Starts the work unless an earlier call has, and waits for it.</summary>
     /// <param name="work">The work. Its exception is thrown by the call that would have returned its result.</param>
     /// <param name="patience">How long to wait; may be <see cref="Timeout.InfiniteTimeSpan"/>.</param>
@@ -28,7 +31,8 @@ internal sealed class SideTask<T>(TimeProvider time) : IAsyncDisposable
         }
 
         var (task, stop) = _running.Value;
-        await ((Task)task).WaitAsync(patience, time, cancellationToken).ConfigureAwait(Quietly);
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(Pause, cancellationToken);
+        await ((Task)task).WaitAsync(patience, time, waiting.Token).ConfigureAwait(Quietly);
         if (!task.IsCompleted && cancellationToken.IsCancellationRequested)
         {
             await DisposeAsync();

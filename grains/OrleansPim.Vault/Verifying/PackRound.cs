@@ -159,11 +159,7 @@ internal sealed class PackRound
     {
         if (MaySkipPhotos(pack, pace) && await HasOnlyPhotosAsync(pack, seals, cancellationToken))
             return;
-        var known = _damaged.Count;
         await VerifyAsync(pack, cancellationToken);
-        var day = PackFiles.DayOf(pack.Name.Time);
-        if (_damaged.Count > known && pace.ReadsPhotosInTurns && _suspectDays.Add(day))
-            _neighbours.Enqueue((new DateTimeOffset(day, TimeOnly.MinValue, TimeSpan.Zero).AddTicks(-1), day));
     }
 
     private bool MaySkipPhotos(Pack pack, VerificationPace pace)
@@ -195,6 +191,8 @@ internal sealed class PackRound
     // Damage rarely comes alone. So the packs of its day that the round has passed are read at once, and whole.
     private async Task ReadNeighboursAsync(VaultIndex index, VerificationPace pace, long startedAt, CancellationToken cancellationToken)
     {
+        if (!pace.ReadsPhotosInTurns)
+            _neighbours.Clear();
         while (_neighbours.TryPeek(out var next) && !pace.Pause.IsCancellationRequested && _time.GetElapsedTime(startedAt) < pace.StepTime)
         {
             var batch = index.Packs.After(next.After).Take(Concurrency).Where(pack => PackFiles.DayOf(pack.Name.Time) == next.Day).ToList();
@@ -272,6 +270,9 @@ internal sealed class PackRound
         {
             if (!_damaged.Exists(known => known.Pack == exception.Pack))
                 _damaged.Add(exception);
+            var day = PackFiles.DayOf(pack.Name.Time);
+            if (_suspectDays.Add(day))
+                _neighbours.Enqueue((new DateTimeOffset(day, TimeOnly.MinValue, TimeSpan.Zero).AddTicks(-1), day));
         }
     }
 }

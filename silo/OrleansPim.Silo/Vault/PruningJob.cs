@@ -22,9 +22,11 @@ internal sealed partial class PruningJob(VaultPruning pruning, VaultKeeper keepe
 
         // A pruning knows only the forks that a backup has found, and only a backup checks that the vault belongs to this deployment.
         // After a failed check, only an operator prunes.
-        if (keeper.State is not { Error: null, CompleteAt: not null, Unchecked: 0, Pruning: { HasFailedCheck: false } status })
+        var state = keeper.State;
+        if (state is not { Error: null, CompleteAt: not null, Pruning: { HasFailedCheck: false } status })
             return;
-        if (!_schedule.TryBegin(status.Since))
+        var isChecking = state is { HasMore: true, Unchecked: > 0 };
+        if (isChecking || !_schedule.TryBegin(status.Since))
             return;
         await using var output = new StringWriter(CultureInfo.InvariantCulture);
         try

@@ -250,6 +250,8 @@ internal sealed partial class VaultKeeper(
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
             // No backup failure may affect serving. The next run tries again.
+            // Work beside the backups has probably failed too, and must not report that after the cause is gone.
+            await (_vault?.Writer.StopSideTasksAsync() ?? Task.CompletedTask);
             var error = CollectorSettings.Explain(exception);
             LogFailed(error, Behind, exception is VaultRefusedException or VaultUnavailableException or VaultGoneException ? null : exception);
             return _state = _state with { Error = error, Failures = _state.Failures + 1, IsGone = exception is VaultGoneException };
@@ -325,11 +327,19 @@ internal sealed partial class VaultKeeper(
             _vault = null;
         }
 
-        _vault ??= await OpenAsync(configuration.Deployment, mayBegin, cancellationToken);
+        if (_vault is null)
+        {
+            _vault = await OpenAsync(configuration.Deployment, mayBegin, cancellationToken);
+
+            // This may be a new vault, which has nothing of the former one.
+            _state = _state with { CompleteAt = null };
+        }
+
         _vault.Writer.Patience = patience;
 
-        // A stop ends the copying of photos, so that the last run can begin. That run copies them until its time limit.
-        _vault.Writer.Photos = PhotoPace.For(Interval) with { Pause = _stopping.IsCancellationRequested ? CancellationToken.None : _stopping.Token };
+        // A stop ends the copying of photos, so that the last run can begin. That run leaves time for its other work.
+        var isLast = _stopping.IsCancellationRequested;
+        _vault.Writer.Photos = isLast ? PhotoPace.For(StopLimit) : PhotoPace.For(Interval) with { Pause = _stopping.Token };
         var run = await _vault.Writer.RunAsync(await ReadSecretsAsync(cancellationToken), cancellationToken);
         if (await _vault.Writer.VerifyAsync(cancellationToken))
             run = await _vault.Writer.RunAsync(await ReadSecretsAsync(cancellationToken), cancellationToken);

@@ -107,6 +107,27 @@ internal sealed class MeasuredProcess : IAsyncDisposable
     /// <summary>Waits until it ends by itself.</summary>
     public Task WaitForExitAsync(CancellationToken cancellationToken) => _process.WaitForExitAsync(cancellationToken);
 
+    /// <summary>Waits until it ends by itself. The figures of an ended process are gone, so they are up to a tenth of a second old.</summary>
+    public async Task<(int ExitCode, TimeSpan ProcessorTime, long PeakBytes)> FollowToExitAsync(CancellationToken cancellationToken)
+    {
+        var (time, peak) = (TimeSpan.Zero, 0L);
+        while (!HasExited)
+        {
+            try
+            {
+                (time, peak) = (ProcessorTime, Math.Max(peak, PeakBytes));
+            }
+            catch (Exception exception) when (exception is InvalidOperationException or IOException or System.ComponentModel.Win32Exception)
+            {
+                // The process is ending.
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, cancellationToken);
+        }
+
+        return (_process.ExitCode, time, peak);
+    }
+
     /// <summary>Asks it to end, and waits until it has.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {

@@ -51,6 +51,31 @@ public sealed class PhotoLagTests : IDisposable
     });
 
     [Fact]
+    public Task A_contact_from_before_the_own_video_does_not_wait() => LagAsync(async () =>
+    {
+        await _aged.Ann.ChangeAsync("before the video");
+        var sequence = (await _aged.Ann.ReadAsync()).Sequence;
+        await _aged.Ann.PutVideoAsync("video.mp4", Chunks);
+
+        await RunAsync();
+
+        Assert.Equal(sequence, (await _aged.Vault.ReadHistoryAsync()).Tip.Sequence);
+    }, hasVideo: false);
+
+    [Fact]
+    public Task A_video_is_not_starved_by_new_photos_in_every_run() => LagAsync(async () =>
+    {
+        for (var run = 1; run < Chunks; run++)
+        {
+            await Bob.PutVideoAsync($"{run}.mp4", chunks: 1);
+            await RunAsync();
+        }
+
+        Assert.True(await IsBackedUpAsync(_aged.Ann));
+        Assert.True(await IsBackedUpAsync(Bob));
+    });
+
+    [Fact]
     public Task A_restart_continues_with_the_missing_chunks_and_claims_no_complete_backup() => LagAsync(async () =>
     {
         _aged.Kept.Reopen();
@@ -77,7 +102,7 @@ public sealed class PhotoLagTests : IDisposable
 
         var first = await RunAsync();
 
-        Assert.Equal((1, AgedVault.Ids.Length), (first.Waiting, first.Unchecked));
+        Assert.Equal((1, AgedVault.Ids.Length - 1), (first.Waiting, first.Unchecked));
         Assert.True(await _aged.Kept.AskAsync(writer => Task.FromResult(writer.IsChecking)));
         Assert.True(await IsBackedUpAsync(Bob));
         await FinishAsync();

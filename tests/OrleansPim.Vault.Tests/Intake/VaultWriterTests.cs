@@ -235,14 +235,15 @@ public sealed class VaultWriterTests : IDisposable
         await _ann.ProvisionAsync();
         await _ann.ChangeAsync(StateWorld.NewContact("bob", body: "bob"), await NewPhotoAsync());
         await RunAsync();
-        var locked = Assert.Single(await _vault.Store.ListAsync(PackName.Folder, Stop)).Name;
+        var locked = await _vault.Store.ListAsync(PackName.Folder, Stop);
         Directory.Delete(Path.Combine(_vault.Root, KeySheet.Folder), recursive: true);
         _writer = null;
 
         await RunAsync();
 
-        Assert.Contains("key", Assert.Single(_writer!.Index.Damaged).Message, StringComparison.Ordinal);
-        File.Delete(Path.Combine(_vault.Root, locked));
+        Assert.Equal([true, true], _writer!.Index.Damaged.Select(damage => damage.Message.Contains("key", StringComparison.Ordinal)));
+        foreach (var pack in locked)
+            File.Delete(Path.Combine(_vault.Root, pack.Name));
         await AssertSameAsync();
     });
 

@@ -35,7 +35,7 @@ public sealed class DamagedCopyPruningTests : IDisposable
         await PassYearAsync();
         AgedVault.Rot(await WriteChunkAsync(photo));
 
-        Assert.Equal(2, (await PruneAsync(_vault.Store)).Packs);
+        Assert.Equal(3, (await PruneAsync(_vault.Store)).Packs);
 
         await AssertRestorableAsync();
     });
@@ -47,7 +47,7 @@ public sealed class DamagedCopyPruningTests : IDisposable
         await PassYearAsync();
         AgedVault.Rot(copy);
 
-        Assert.Equal(2, (await PruneAsync(_vault.Store)).Packs);
+        Assert.Equal(3, (await PruneAsync(_vault.Store)).Packs);
 
         await AssertRestorableAsync();
     });
@@ -60,7 +60,7 @@ public sealed class DamagedCopyPruningTests : IDisposable
         await _ann.World.Cluster.DriveAsync(_ann.World.ChangeAsync(new DeleteItem { Collection = CollectionId.Photos, Name = new ItemName("a.jpg") }));
         await _ann.KeepAsync();
         await PassYearAsync();
-        Assert.Equal(3, (await PruneAsync(new ProtectedVault(_vault.Store, deletions: 0))).Protected);
+        Assert.Equal(4, (await PruneAsync(new ProtectedVault(_vault.Store, deletions: 0))).Protected);
         await _ann.PutPhotoAsync();
         await _ann.KeepAsync();
         AgedVault.Rot(copy);

@@ -91,7 +91,7 @@ public sealed class ForkedPruningTests : IDisposable
         var before = Time.GetUtcNow().AddDays(-1);
         await AddAsync(pack => pack.Add(ann, VaultSample.NewEntries("ann", 1)[0].Chain, Time.GetUtcNow(), accepted, "old copy"));
 
-        Assert.Equal(1, (await PruneAsync()).Packs);
+        Assert.Equal(2, (await PruneAsync()).Packs);
 
         var history = (await _vault.ReadIndexAsync()).Subscribers["ann"];
         var replay = new HistoryReplay(new PackReader(_vault.Store), history.At(before), SubscriberState.Empty, new HistoryMoment(null, before));

@@ -19,7 +19,7 @@ public sealed class PruningPlanTests : IDisposable
 
     public void Dispose() => _aged.Dispose();
 
-    /// <summary>Only reading the photo shows that Ann's packs must stay. Two packs have nothing of hers, and can go.</summary>
+    /// <summary>Only reading the photo shows that Ann's packs must stay. Bob alone has a pack that can go.</summary>
     [Fact]
     public Task A_dry_run_is_exact_although_a_photo_has_rotted_and_changes_nothing() => GrainScheduler.RunAsync(async () =>
     {
@@ -36,7 +36,7 @@ public sealed class PruningPlanTests : IDisposable
         var plan = await NewPruner(_aged.Vault.Store).RunAsync(isDryRun: true, Stop);
 
         Assert.Equal(files, Directory.GetFiles(_aged.Vault.Root, "*", SearchOption.AllDirectories));
-        Assert.Equal((2, 5), (plan.Packs, plan.Kept));
+        Assert.Equal((1, 6), (plan.Packs, plan.Kept));
         var done = await _aged.PruneAsync();
         Assert.Equal(plan with { Written = done.Written }, done);
         Assert.InRange(plan.Written, 1, done.Written);

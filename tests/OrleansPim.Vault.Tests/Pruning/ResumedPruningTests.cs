@@ -49,10 +49,13 @@ public sealed class ResumedPruningTests : IDisposable
         _ann.World.Cluster.Time.Advance(TimeSpan.FromDays(400));
         await _ann.ChangeAsync("bob");
         await _ann.KeepAsync();
-        var oldest = (await _vault.ReadIndexAsync()).Packs[0].Name.Path;
+        var (upload, oldest) = ((Task?)null, (await _vault.ReadIndexAsync()).Packs.Take(2).Select(pack => pack.Name.Path).ToList());
 
-        var store = new WatchedVault(_vault.Store) { BeforeDelete = name => name == oldest ? UploadAndDeleteAsync() : Task.CompletedTask };
-        Assert.Equal(1, (await PruneAsync(store)).Packs);
+        var store = new WatchedVault(_vault.Store)
+        {
+            BeforeDelete = name => oldest.Contains(name) ? upload ??= UploadAndDeleteAsync() : Task.CompletedTask,
+        };
+        Assert.Equal(2, (await PruneAsync(store)).Packs);
         Assert.Empty((await _vault.ReadIndexAsync()).Subscribers["ann"].Content);
         await _ann.KeepAsync();
 

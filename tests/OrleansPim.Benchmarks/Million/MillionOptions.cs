@@ -1,0 +1,50 @@
+using System.Globalization;
+
+namespace OrleansPim.Benchmarks.Million;
+
+/// <summary>The command line of <see cref="MillionBenchmark"/>.</summary>
+internal sealed record MillionOptions
+{
+    public const string Usage = "million [--accounts 1000000] [--realistic 300] [--interval-seconds 300] [--keep FOLDER] [--node FOLDER]";
+
+    /// <summary>The accounts with five contacts each.</summary>
+    public int Accounts { get; init; } = 1_000_000;
+
+    /// <summary>The further accounts with a realistic history and photos.</summary>
+    public int Realistic { get; init; } = 300;
+
+    /// <summary>The time between backup runs.</summary>
+    public TimeSpan Interval { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>The folder that keeps the node and the progress, so that a later run continues after the last finished step.</summary>
+    public string? Keep { get; init; }
+
+    /// <summary>The folder of another build's <c>OrleansPim.Silo.dll</c>; <see langword="null"/> for this build.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>The changes a second, and as many polls: 70 for a million accounts, and at least 5.</summary>
+    public double Rate => Math.Max(5, 70e-6 * Accounts);
+
+    /// <returns><see langword="null"/> if the arguments are wrong.</returns>
+    public static MillionOptions? Parse(string[] arguments)
+    {
+        var options = new MillionOptions();
+        foreach (var pair in arguments.Chunk(2))
+            options = pair is [var name, var value] ? options?.With(name, value) : null;
+        return options;
+    }
+
+    private MillionOptions? With(string name, string value)
+    {
+        var number = int.TryParse(value, CultureInfo.InvariantCulture, out var parsed) ? parsed : -1;
+        return (name, number) switch
+        {
+            ("--accounts", > 0) => this with { Accounts = number },
+            ("--realistic", >= 0) => this with { Realistic = number },
+            ("--interval-seconds", >= 10) => this with { Interval = TimeSpan.FromSeconds(number) },
+            ("--keep", _) => this with { Keep = Path.GetFullPath(value) },
+            ("--node", _) => this with { Node = Path.GetFullPath(value) },
+            _ => null,
+        };
+    }
+}
