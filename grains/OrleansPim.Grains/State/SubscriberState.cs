@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
-using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.State.Packing;
 using OrleansPim.Replication.Blobs;

@@ -7,7 +7,6 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Capacity;
-using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
@@ -72,7 +71,7 @@ internal sealed class DecisionTrial(TrialCall call, LedgerSettings real, TrialBl
         {
             var task = (Task)method.Invoke(grain, BindingFlags.DoNotWrapExceptions, binder: null, complete, culture: null)!;
             await task;
-            return method.ReturnType.GetProperty(nameof(Task<>.Result))?.GetValue(task);
+            return method.ReturnType.GetProperty("Result")?.GetValue(task);
         }
         catch (InvalidException refusal)
         {

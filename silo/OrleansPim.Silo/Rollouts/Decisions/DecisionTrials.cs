@@ -1,10 +1,8 @@
 using Microsoft.Extensions.Options;
 using Orleans.Serialization;
-using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Limits;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Grains.Subscribers;
-using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Silo.Rollouts.Judging;
 
