@@ -59,7 +59,9 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace sc
             try
             {
                 var resumed = await TryResumeAsync(known, cancellationToken);
-                return resumed ?? await ReadAllAsync(known, new IndexScope { RejectedRuns = _rejectedRuns }, cancellationToken);
+                if (resumed is not null)
+                    return resumed;
+                return await ReadAllAsync(known, new IndexScope { RejectedRuns = _rejectedRuns }, cancellationToken);
             }
             catch (UnusableRunException exception)
             {

@@ -163,9 +163,9 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
 
         try
         {
-            return head.Beginning is { } beginning && beginning.Sequence > known.Tip.Sequence
-                ? await TakeFromStateAsync(head, beginning, isStandIn: false, cancellationToken)
-                : await TakeEntriesAsync(head, known.Tip, cancellationToken);
+            if (head.Beginning is { } beginning && beginning.Sequence > known.Tip.Sequence)
+                return await TakeFromStateAsync(head, beginning, isStandIn: false, cancellationToken);
+            return await TakeEntriesAsync(head, known.Tip, cancellationToken);
         }
         catch (ReplicationException exception) when ((exception is CorruptReplicasException || exception.IsAbsence())
             && head.Snapshots is [.., var newest] && newest.Sequence > known.Tip.Sequence)

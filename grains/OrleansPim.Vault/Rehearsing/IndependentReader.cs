@@ -55,13 +55,15 @@ internal sealed class IndependentReader(IVaultStore store, ReadBudget budget, Sc
     public async Task<VaultReader?> OpenAsync(string seals, TimeSpan patience, CancellationToken cancellationToken)
     {
         var isKept = IsCurrent && _reader!.View.Seals.Id == seals;
-        if (!isKept && !await TryListAsync(seals, patience, cancellationToken))
+        if (!isKept)
+            await ListAgainAsync(seals, patience, cancellationToken);
+        if (_reader is null)
             return null;
 
         // If adding fails, the reader lacks packs, and must not be used again.
         var listedAt = _listedAt;
         _listedAt = DateTimeOffset.MinValue;
-        await AddAnnouncedAsync(_reader!, cancellationToken);
+        await AddAnnouncedAsync(_reader, cancellationToken);
         _listedAt = listedAt;
         return _reader;
     }
@@ -76,7 +78,8 @@ internal sealed class IndependentReader(IVaultStore store, ReadBudget budget, Sc
             await reader.DisposeAsync();
     }
 
-    private async Task<bool> TryListAsync(string seals, TimeSpan patience, CancellationToken cancellationToken)
+    // Leaves no reader while the listing continues.
+    private async Task ListAgainAsync(string seals, TimeSpan patience, CancellationToken cancellationToken)
     {
         if (!_listing.IsStarted || _isListingOutdated || seals != _listingSeals)
         {
@@ -89,7 +92,6 @@ internal sealed class IndependentReader(IVaultStore store, ReadBudget budget, Sc
         _reader = await _listing.AdvanceAsync(ListAsync, patience, cancellationToken);
         _listedAt = time.GetUtcNow();
         Added = 0;
-        return _reader is not null;
     }
 
     private async Task<VaultReader> ListAsync(CancellationToken cancellationToken)

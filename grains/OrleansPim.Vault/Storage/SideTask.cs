@@ -55,7 +55,9 @@ internal sealed class SideTask<T>(TimeProvider time) : IAsyncDisposable
         stop.CancelHere();
         await ((Task)task).ConfigureAwait(Quietly);
         stop.Dispose();
-        var result = task.IsCompletedSuccessfully ? await task : null;
+        if (!task.IsCompletedSuccessfully)
+            return;
+        var result = await task;
         if (result is IAsyncDisposable discarded)
             await discarded.DisposeAsync();
     }

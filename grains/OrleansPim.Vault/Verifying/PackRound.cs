@@ -157,8 +157,13 @@ internal sealed class PackRound
 
     private async Task VisitAsync(Pack pack, VaultSeals seals, VerificationPace pace, CancellationToken cancellationToken)
     {
-        if (MaySkipPhotos(pack, pace) && await HasOnlyPhotosAsync(pack, seals, cancellationToken))
-            return;
+        if (MaySkipPhotos(pack, pace))
+        {
+            var hasOnlyPhotos = await HasOnlyPhotosAsync(pack, seals, cancellationToken);
+            if (hasOnlyPhotos)
+                return;
+        }
+
         await VerifyAsync(pack, cancellationToken);
     }
 
