@@ -1,6 +1,8 @@
 using System.Net;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Silo.Vault;
+using OrleansPim.TestKit;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Vault.Intake;
 using OrleansPim.Vault.Secrets;
@@ -109,6 +111,8 @@ public sealed class VaultOfNodeTests : IAsyncDisposable
         await CommandLine.RunAsync(_node, "vault", "run");
         if (isStartedAnew)
             await _node.StopAsync();
+        else
+            await WaitForScheduledRunAsync();
         Directory.Move(Folder, $"{Folder}.away");
         Directory.CreateDirectory(Folder);
         if (isStartedAnew)
@@ -129,7 +133,8 @@ public sealed class VaultOfNodeTests : IAsyncDisposable
         Assert.True(mounted.ExitCode == 0, mounted.Output + mounted.Error);
         await AssertHasAsync("eve", "bob");
 
-        Directory.Delete(Folder, recursive: true);
+        // A scheduled run may be writing, so the vault must vanish in one step.
+        Directory.Move(Folder, $"{Folder}.lost");
         var begun = await CommandLine.RunAsync(_node, "vault", "run", "--new");
         Assert.True(begun.ExitCode == 0, begun.Output + begun.Error);
         await AssertHasAsync("ann", "bob");
@@ -200,5 +205,12 @@ public sealed class VaultOfNodeTests : IAsyncDisposable
     {
         var kept = await VaultReplay.RunAsync(new VaultFolder(Folder), subscriber);
         Assert.Contains($"FN:{contact}", kept.FindCollection(CollectionId.Contacts)!.Items.Items.Single().Body.ToStringUtf8(), StringComparison.Ordinal);
+    }
+
+    // The first scheduled run ends with a restore test, which writes a note. The next one is minutes away.
+    private Task WaitForScheduledRunAsync()
+    {
+        var keeper = _node.Node.Services.GetRequiredService<VaultKeeper>();
+        return Eventually.HoldsAsync("the first restore test has ended", () => keeper.State.Rehearsals is not null);
     }
 }
