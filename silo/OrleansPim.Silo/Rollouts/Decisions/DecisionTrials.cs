@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Options;
 using Orleans.Serialization;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Limits;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Grains.Subscribers;
+using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Silo.Rollouts.Judging;
 
@@ -48,11 +50,17 @@ internal sealed partial class DecisionTrials(
             await _turns.WaitAsync(stop.Token);
             return await RunInTurnAsync(call, head, stop.Token);
         }
+        catch (Exception exception) when (exception is ReplicationException or PimException or SerializerException or OperationCanceledException)
+        {
+            LogFailed(call.Method, exception.GetType().Name);
+            return null;
+        }
 #pragma warning disable CA1031 // A trial runs any grain code, and its failure must not end the comparison of other calls.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            LogFailed(call.Method, exception.GetType().Name);
+            // The message may quote a subscriber's data.
+            LogThrown(call.Method, exception.GetType().Name, exception.StackTrace);
             return null;
         }
     }
@@ -82,4 +90,7 @@ internal sealed partial class DecisionTrials(
 
     [LoggerMessage(5460, LogLevel.Debug, "The trial of a call of {Method} has no result: {Failure}.")]
     private partial void LogFailed(string method, string failure);
+
+    [LoggerMessage(5461, LogLevel.Warning, "The trial of a call of {Method} threw {Failure}, so the rollout does not compare that call. {Stack}")]
+    private partial void LogThrown(string method, string failure, string? stack);
 }
