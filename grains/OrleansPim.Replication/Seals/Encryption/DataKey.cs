@@ -28,6 +28,9 @@ internal sealed class DataKey(RecordKeyId id, byte[] secret)
     // Setting up a cipher takes longer than encrypting a head, so writers reuse them.
     private readonly ConcurrentBag<Cipher> _idle = [];
 
+    // A writer keeps its salt for many blobs, so readers reuse ciphers too. The salt's first byte is the index, and a slot is empty while its cipher is in use.
+    private readonly Cipher?[] _readers = new Cipher?[byte.MaxValue + 1];
+
     /// <summary>The id in the envelopes. That of a deployment's data key is the id of the integrity key from which it was derived.</summary>
     public RecordKeyId Id => id;
 
@@ -63,18 +66,30 @@ internal sealed class DataKey(RecordKeyId id, byte[] secret)
     /// <returns><see langword="null"/> if the tag is wrong.</returns>
     public byte[]? TryDecrypt(ReadOnlySpan<byte> body, ReadOnlySpan<byte> associated)
     {
-        using var aes = NewAes(body[..SaltLength]);
+        var cipher = TakeReader(body[..SaltLength]);
         var ciphertext = body[(SaltLength + NonceLength)..^TagLength];
         var plaintext = GC.AllocateUninitializedArray<byte>(ciphertext.Length);
         try
         {
-            aes.Decrypt(body.Slice(SaltLength, NonceLength), ciphertext, body[^TagLength..], plaintext, associated);
-            return plaintext;
+            cipher.Aes.Decrypt(body.Slice(SaltLength, NonceLength), ciphertext, body[^TagLength..], plaintext, associated);
         }
         catch (AuthenticationTagMismatchException)
         {
+            cipher.Aes.Dispose();
             return null;
         }
+
+        Interlocked.Exchange(ref _readers[cipher.Salt[0]], cipher)?.Aes.Dispose();
+        return plaintext;
+    }
+
+    private Cipher TakeReader(ReadOnlySpan<byte> salt)
+    {
+        var idle = Interlocked.Exchange(ref _readers[salt[0]], null);
+        if (idle is not null && salt.SequenceEqual(idle.Salt))
+            return idle;
+        idle?.Aes.Dispose();
+        return new Cipher(salt.ToArray(), NewAes(salt));
     }
 
     private Cipher NewCipher()
