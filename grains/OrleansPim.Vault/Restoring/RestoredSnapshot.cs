@@ -1,10 +1,7 @@
-using OrleansPim.Grains.State;
-using OrleansPim.Grains.State.Packing;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
-using OrleansPim.Replication.Ledger.Upkeep;
 
 namespace OrleansPim.Vault.Restoring;
 
@@ -13,29 +10,6 @@ namespace OrleansPim.Vault.Restoring;
 /// <param name="Blobs">The snapshot and its chunks, by their hashes.</param>
 internal sealed record RestoredSnapshot(SnapshotReference Reference, IReadOnlyDictionary<BlobHash, ReadOnlyMemory<byte>> Blobs)
 {
-    /// <summary>Whether the state is small: its snapshot has at most one chunk.</summary>
-    public bool IsSmall => Blobs.Count <= 2;
-
-    /// <summary>Packs the state after later entries, which then need no segment.</summary>
-    /// <returns><see langword="null"/> if this snapshot cannot be read whole, or the entries do not apply to it.</returns>
-    public async Task<RestoredSnapshot?> TryAdvanceAsync(IReadOnlyList<Entry> entries, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var state = await SnapshotReader.ReadAsync(
-                hash => Task.FromResult(BlobOf(hash)), Reference, mayBePartial: false, SubscriberState.NewBuilder());
-            state = entries.Aggregate(state, (sum, entry) => sum.Apply(entry));
-            var records = StateRecords.Write(state, new ItemPacker { Quality = Brotli.Fast });
-            var (reference, blobs) = await SnapshotWriter.PackAsync(records, Brotli.Fast, entries[^1].Chain, state.Digest, entries[^1].Time, cancellationToken);
-            var named = blobs.Select(blob => (Hash: BlobHash.Of(blob), Bytes: (ReadOnlyMemory<byte>)blob));
-            return new RestoredSnapshot(reference, named.DistinctBy(blob => blob.Hash).ToDictionary());
-        }
-        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
-        {
-            return null;
-        }
-    }
-
     /// <summary>Moves a single chunk into the snapshot's own blob. Until the ledger's next snapshot, a change then loads the bodies too.</summary>
     /// <exception cref="CorruptReplicasException">The chunk is missing or damaged.</exception>
     public RestoredSnapshot Join()

@@ -52,7 +52,7 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
     /// <summary>Restores a subscriber by copying a base, and replaying only the later entries. The older history stays pending.</summary>
     /// <remarks>
     /// Each region gets four writes: the existence record, the snapshot, and the head's promise and value. The later entries go into the head's tail. If they
-    /// do not fit, the snapshot includes them and they are pending too. Only a large state, or a megabyte of entries, needs chunks and segments.
+    /// do not fit, they take a fifth write as a segment, which costs far less CPU time than a new snapshot. Only a large state needs chunks.
     /// </remarks>
     /// <returns><see langword="false"/> if the base and the later pieces leave any doubt. The whole history decides then.</returns>
     /// <exception cref="ReplicationException">No quorum stored the data, or the backup needs a newer version.</exception>
@@ -74,10 +74,6 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
         if (writer.Unwritten is { } later && later.Append(epoch).Sum(entry => entry.Bytes.Length + LedgerHead.EntryOverhead) <= MaximumTailLength)
         {
             head = await WriteSnapshotAsync(id, snapshot, [.. later, epoch], cancellationToken);
-        }
-        else if (writer.Unwritten is [_, ..] many && snapshot.IsSmall && await snapshot.TryAdvanceAsync(many, cancellationToken) is { } advanced)
-        {
-            head = await WriteSnapshotAsync(id, advanced, [epoch], cancellationToken);
         }
         else
         {

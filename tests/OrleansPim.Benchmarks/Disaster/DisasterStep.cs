@@ -24,6 +24,9 @@ internal sealed class DisasterStep(string place, string work, int subscribers, S
     /// <summary>The shards of the extrapolation, each of which has one core.</summary>
     public const int Shards = 32;
 
+    /// <summary>The first phase is measured after this many subscribers, or after this many runs with fewer.</summary>
+    private const int WarmUpSubscribers = 600, MaximumWarmUps = 4;
+
     /// <summary>The most ids that the list of waiting phones holds.</summary>
     private const int WaitingPhones = 512;
 
@@ -77,7 +80,7 @@ internal sealed class DisasterStep(string place, string work, int subscribers, S
         var watching = step.WatchHeapAsync(done.Token);
         var figures = await (Enum.Parse<StepKind>(kind) switch
         {
-            StepKind.Current => step.ServeTwiceAsync(),
+            StepKind.Current => step.ServeRepeatedlyAsync(),
             StepKind.History => step.RepairAsync(),
             StepKind.Comparison => step.CatchUpAsync("region", CatchUpEffect.None),
             StepKind.CatchUp => step.CatchUpAsync("survivor", CatchUpEffect.Restored),
@@ -88,10 +91,12 @@ internal sealed class DisasterStep(string place, string work, int subscribers, S
         await File.WriteAllBytesAsync(Path.Combine(work, ResultFile), JsonSerializer.SerializeToUtf8Bytes(figures), cancellationToken);
     }
 
-    // Compiling the code takes as long as restoring a hundred subscribers, so the second restore shows what each further subscriber costs.
-    private async Task<StepFigures> ServeTwiceAsync()
+    // The runtime optimizes the code during a process's first hundreds of subscribers. The last restore shows what each further subscriber costs.
+    private async Task<StepFigures> ServeRepeatedlyAsync()
     {
         var cold = await ServeAsync("warm-up");
+        for (var run = 1; run < MaximumWarmUps && run * subscribers < WarmUpSubscribers; run++)
+            await ServeAsync($"warm-up-{run}");
         return await ServeAsync("region") with { ColdCpu = cold.Cpu };
     }
 

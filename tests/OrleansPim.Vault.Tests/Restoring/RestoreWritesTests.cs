@@ -12,10 +12,10 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Restoring;
 
-/// <summary>Goal: the first phase needs four writes to a region, and loses nothing for it. Method: few, many and very many entries after the base.</summary>
+/// <summary>Goal: the first phase needs few writes to a region, and loses nothing for it. Method: few, many and very many entries after the base.</summary>
 public sealed class RestoreWritesTests : IDisposable
 {
-    /// <summary>Changes of 2,000 bytes: they fit into the tail; they go into the snapshot; they fill a segment.</summary>
+    /// <summary>Changes of 2,000 bytes: they fit into the tail; they need a segment; they need two.</summary>
     private const int Few = 10, Many = 100, VeryMany = 600;
 
     private static readonly LedgerId Ann = new("ann");
@@ -26,8 +26,8 @@ public sealed class RestoreWritesTests : IDisposable
 
     public void Dispose() => _aged.Dispose();
 
-    [Theory, InlineData(Few, 4), InlineData(Many, 4), InlineData(VeryMany, 6)]
-    public Task A_subscriber_with_a_base_takes_four_writes_to_each_region(int changes, int writes) => GrainScheduler.RunAsync(async () =>
+    [Theory, InlineData(Few, 4), InlineData(Many, 5), InlineData(VeryMany, 6)]
+    public Task A_base_takes_four_writes_to_each_region_and_each_segment_one(int changes, int writes) => GrainScheduler.RunAsync(async () =>
     {
         await LiveAsync(changes);
         var cluster = new SimulatedCluster(3, seed: 63);

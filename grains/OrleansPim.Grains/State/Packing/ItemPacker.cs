@@ -28,9 +28,6 @@ internal sealed class ItemPacker
     private long _bodyEnd;
     private int _unpackedLength;
 
-    /// <summary>The Brotli quality level for the bodies.</summary>
-    public int Quality { get; init; } = Brotli.Small;
-
     /// <summary>Whether a packed item may have this text.</summary>
     public static bool IsShortAscii(string text) => text.Length <= byte.MaxValue && Ascii.IsValid(text);
 
@@ -146,7 +143,7 @@ internal sealed class ItemPacker
 
     private PackedRecord CloseBodies()
     {
-        var compressed = Brotli.Compress(_bodies.WrittenSpan, Quality, headerLength: 0);
+        var compressed = Brotli.Compress(_bodies.WrittenSpan, Brotli.Small, headerLength: 0);
         var block = new StoredBodyBlock { Length = (uint)_bodies.WrittenCount, Brotli = UnsafeByteOperations.UnsafeWrap(compressed) };
         _bodiesStart += _bodies.WrittenCount;
         _bodies.ResetWrittenCount();

@@ -45,22 +45,18 @@ internal sealed class SnapshotWriter
     }
 
     /// <summary>Creates the blobs of a packed snapshot in memory, exactly as a region would store them.</summary>
-    public static Task<(SnapshotReference Reference, IReadOnlyList<byte[]> Blobs)> PackAsync<TState>(
+    public static async Task<(SnapshotReference Reference, IReadOnlyList<byte[]> Blobs)> PackAsync<TState>(
         TState state, EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
-        where TState : class, ILedgerState<TState> => PackAsync(state.ToPackedRecords(), Brotli.Small, chain, state.Digest, time, cancellationToken);
-
-    /// <summary>Creates the blobs of a snapshot of packed records in memory, compressed with the given quality.</summary>
-    public static async Task<(SnapshotReference Reference, IReadOnlyList<byte[]> Blobs)> PackAsync(
-        IEnumerable<PackedRecord> records, int quality, EntryChain chain, LedgerDigest? digest, DateTimeOffset time, CancellationToken cancellationToken)
+        where TState : class, ILedgerState<TState>
     {
         var blobs = new List<byte[]>();
-        var writer = new SnapshotWriter(isPacked: true, blob => BlobFrame.Compress(blob, quality), (_, blob, _) =>
+        var writer = new SnapshotWriter(isPacked: true, blob => BlobFrame.Compress(blob, Brotli.Small), (_, blob, _) =>
         {
             blobs.Add(blob);
             return Task.CompletedTask;
         });
-        await writer.AddAsync(records, cancellationToken);
-        return (await writer.CompleteAsync(chain, digest, time, cancellationToken), blobs);
+        await writer.AddAsync(state.ToPackedRecords(), cancellationToken);
+        return (await writer.CompleteAsync(chain, state.Digest, time, cancellationToken), blobs);
     }
 
     private async Task AddAsync(IEnumerable<PackedRecord> records, CancellationToken cancellationToken)

@@ -86,12 +86,13 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
             var range = new VaultRange(offset, length);
             var request = new GetObjectRequest { BucketName = _bucket, Key = name, VersionId = version, ByteRange = new ByteRange(offset, range.Last) };
             using var answer = await _client.GetObjectAsync(request, cancellationToken);
-            using var content = new MemoryStream();
+            using var content = new MemoryStream((int)Math.Clamp(answer.ContentLength, 0, length));
             await answer.ResponseStream.CopyToAsync(content, cancellationToken);
+            var body = content.Length == content.Capacity ? content.GetBuffer() : content.ToArray();
 
             // A response without a request id comes from a proxy, so its status is replaced by 0.
             var status = string.IsNullOrEmpty(answer.ResponseMetadata?.RequestId) ? 0 : (int)answer.HttpStatusCode;
-            return range.Take(answer.ContentRange, status, content.ToArray()) ?? throw S3Failure.Foreign(VaultRange.Mismatch);
+            return range.Take(answer.ContentRange, status, body) ?? throw S3Failure.Foreign(VaultRange.Mismatch);
         }
         catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {
