@@ -11,6 +11,9 @@ namespace OrleansPim.Vault.History;
 /// <remarks>Unlike <see cref="VaultHistory"/>, it merges consecutive entries behind a gap to save memory; a test compares the two. Not thread-safe.</remarks>
 internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> chunks) : HistoryEnd(subscriber)
 {
+    /// <summary>Stands in for the lengths that a checkpoint of version 0.6.0 lacks.</summary>
+    private const long TypicalPieceLength = 1_000;
+
     private int _newestChunk = -1;
     private List<DetachedRun>? _detached;
 
@@ -25,6 +28,9 @@ internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> 
 
     /// <summary>The number of pieces that a restore of the subscriber has to index.</summary>
     public int Pieces { get; private set; }
+
+    /// <summary>The length of the pieces that are no content, from which the time of a restore is estimated.</summary>
+    public long EntryBytes { get; private set; }
 
     /// <summary>The number of copies of content chunks.</summary>
     public int Chunks { get; private set; }
@@ -47,6 +53,7 @@ internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> 
             DeletionStoredAt = saved.DeletionStoredAt,
             Keys = [.. saved.Keys],
             Pieces = saved.Pieces,
+            EntryBytes = saved.EntryBytes ?? (TypicalPieceLength * (saved.Pieces - (saved.Content?.Count ?? 0))),
             _detached = saved.Detached?.ToList(),
         };
         foreach (var chunk in saved.Content ?? [])
@@ -57,6 +64,7 @@ internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> 
     /// <summary>Describes it for a checkpoint.</summary>
     public SavedTip Save() => new(Subscriber.Value, Tip, Pieces, Keys, IsEnded)
     {
+        EntryBytes = EntryBytes,
         Farthest = Farthest,
         ForkTip = ForkTip,
         Acceptance = Acceptance,
@@ -85,6 +93,7 @@ internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> 
     {
         var (effect, end) = (Apply(piece, writtenAt), new EntryChain(piece.Last, piece.LastHash ?? default));
         Pieces++;
+        EntryBytes += piece.Kind == PieceKind.Content ? 0 : piece.Length;
 
         // A chunk whose key will be erased is not recorded, so that it is backed up again.
         if (piece is { Kind: PieceKind.Content, Key: { } used } && EndedKeys.Contains(used))
@@ -101,6 +110,7 @@ internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> 
                 break;
             case PieceEffect.Ended:
                 (_detached, _newestChunk, Chunks, Keys, Pieces) = (null, -1, 0, [], 0);
+                EntryBytes = 0;
                 break;
             case PieceEffect.Appended:
                 AppendDetached(cuts);
@@ -177,6 +187,8 @@ internal sealed record DetachedRun(EntryChain After, EntryChain End, bool IsMerg
 /// <summary>A <see cref="SubscriberTip"/> in a checkpoint. It contains only what the unencrypted footers of the packs contain.</summary>
 internal sealed record SavedTip(string Subscriber, EntryChain Tip, int Pieces, IReadOnlyList<string> Keys, bool IsEnded)
 {
+    public long? EntryBytes { get; init; }
+
     public EntryChain? Farthest { get; init; }
 
     public EntryChain? ForkTip { get; init; }

@@ -14,14 +14,13 @@ namespace OrleansPim.Vault.Rehearsing;
 /// <param name="regions">What all ledgers share; only read.</param>
 /// <param name="vault">Reads the vault.</param>
 /// <param name="index">The backup process's index of the vault.</param>
-/// <param name="estimate">Receives the measured times.</param>
 /// <remarks>
 /// A base hides all earlier packs from the first phase of a restore, so it must contain everything that the vault process counts as backed up in them.
 /// 1. No base is written while a pack that the process counts on cannot be read. 2. A subscriber gets a state only if the replay reached the process's
 /// tip and equals the regions. 3. A subscriber whose last backup was postponed gets none: a pack with its changes may be only temporarily unreadable.
 /// Every other subscriber of the range is listed as unverified. Not thread-safe.
 /// </remarks>
-internal sealed class RangeRehearsal(LedgerSettings regions, VaultReader vault, VaultIndex index, RestoreEstimate estimate)
+internal sealed class RangeRehearsal(LedgerSettings regions, VaultReader vault, VaultIndex index)
 {
     private readonly Rehearsal _rehearsal = new(regions, vault);
 
@@ -70,10 +69,7 @@ internal sealed class RangeRehearsal(LedgerSettings regions, VaultReader vault, 
 
     private async Task<List<SubscriberBackup>> ReadAsync(IdRange range, IEnumerable<string> expected, CancellationToken cancellationToken)
     {
-        var (startedAt, sorted) = (regions.Time.GetTimestamp(), vault.SortedPacks);
         var backups = await vault.ReadAsync(range, ReadDepth.Recent, cancellationToken).SelectMany(part => part.Subscribers).ToListAsync(cancellationToken);
-        if (vault.SortedPacks > sorted)
-            estimate.AddPacks(regions.Time.GetElapsedTime(startedAt), vault.SortedPacks - sorted);
         var absent = expected.Except(backups.Select(backup => backup.Subscriber.Value), StringComparer.Ordinal)
             .Select(id => new SubscriberBackup(new LedgerId(id), IdRange.PositionOf(id), [], PackSet.Empty) { Base = (BaseImage.Unverified, default) });
         return [.. backups.Concat(absent).OrderBy(backup => backup.Position).ThenBy(backup => backup.Subscriber.Value, StringComparer.Ordinal)];
@@ -92,8 +88,6 @@ internal sealed class RangeRehearsal(LedgerSettings regions, VaultReader vault, 
             if (result.IsMissing)
                 Missing.Add(backup.Subscriber);
             Suspects.UnionWith(result.Suspects.Where(suspect => index.Packs.Find(suspect.Name) is not null));
-            if (result.Verified is { } replay)
-                estimate.AddSubscriber(result.Elapsed, replay.State.ItemCount, isFromBase: replay.Start is not null);
             return result;
         }
         catch (ReplicationException exception)

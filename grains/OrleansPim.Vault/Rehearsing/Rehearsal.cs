@@ -32,15 +32,13 @@ internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
     /// <exception cref="Storage.VaultUnavailableException">The vault cannot be read.</exception>
     public async Task<RehearsalResult> RunAsync(SubscriberBackup backup, SubscriberTip? tip, CancellationToken cancellationToken)
     {
-        var startedAt = regions.Time.GetTimestamp();
-        if (backup.TryLoad() is { } recent && await RunAsync(recent, tip, startedAt, cancellationToken) is var result
+        if (backup.TryLoad() is { } recent && await RunAsync(recent, tip, cancellationToken) is var result
             && (result.Difference is null || backup.Base is null))
         {
             return result;
         }
 
-        startedAt = regions.Time.GetTimestamp();
-        return await RunAsync(await vault.ReadWholeAsync(backup.Subscriber, cancellationToken), tip, startedAt, cancellationToken) with { IsBaseUnusable = true };
+        return await RunAsync(await vault.ReadWholeAsync(backup.Subscriber, cancellationToken), tip, cancellationToken) with { IsBaseUnusable = true };
     }
 
     private static string? Compare(SubscriberState kept, (SubscriberState? State, string? Failure) living)
@@ -80,7 +78,7 @@ internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
 
     private static HashSet<BlobHash> Digest(SubscriberState state) => [.. state.ToRecords().Select(record => BlobHash.Of(record.Span))];
 
-    private async Task<RehearsalResult> RunAsync(VaultHistory history, SubscriberTip? tip, long startedAt, CancellationToken cancellationToken)
+    private async Task<RehearsalResult> RunAsync(VaultHistory history, SubscriberTip? tip, CancellationToken cancellationToken)
     {
         // A permanently deleted account has nothing to restore.
         if (history.IsEnded && !history.HasData && tip is not { IsEnded: false })
@@ -95,12 +93,11 @@ internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
             Start = await BaseImage.TryOpenAsync(history, vault.Keys, mayBePartial: false, cancellationToken),
         };
         await replay.RunAsync(cancellationToken);
-        var elapsed = regions.Time.GetElapsedTime(startedAt);
         if ((FindGap(history, replay, tip) ?? await CheckContentAsync(history, replay, cancellationToken)) is { } lack)
             return new RehearsalResult(history, lack) { IsMissing = true, Suspects = replay.Unreadable };
         var living = await ReadLivingAsync(history.Subscriber, replay.Chain, cancellationToken);
         if (Compare(replay.State, living) is not { } difference)
-            return new RehearsalResult(history, null) { Verified = replay, Elapsed = elapsed };
+            return new RehearsalResult(history, null) { Verified = replay };
         var isErasedSince = living.State is null && replay.State.IsDeleted && await IsErasedAsync(history.Subscriber, cancellationToken);
         return new RehearsalResult(history, isErasedSince ? null : difference);
     }
@@ -206,9 +203,6 @@ internal sealed record RehearsalResult(VaultHistory History, string? Difference)
 {
     /// <summary>The finished replay, if its state equals that in the regions.</summary>
     public HistoryReplay? Verified { get; init; }
-
-    /// <summary>How long the replay took.</summary>
-    public TimeSpan Elapsed { get; init; }
 
     /// <summary>Whether the vault lacks data, which the regions may still have.</summary>
     public bool IsMissing { get; init; }

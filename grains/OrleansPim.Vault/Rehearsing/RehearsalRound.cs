@@ -116,7 +116,8 @@ internal sealed class RehearsalRound(IVaultStore store, Func<VaultSeals> seals, 
 
     private static IEnumerable<SubscriberTip> LivingOf(VaultIndex vault) => vault.Tips.Subscribers.Values.Where(tip => tip is { Tip.Sequence: > 0, IsEnded: false });
 
-    private static VaultSize SizeOf(VaultIndex vault) => new(vault.Packs.Count, LivingOf(vault).Count(), LivingOf(vault).Sum(tip => (long)tip.Pieces));
+    private static VaultSize SizeOf(VaultIndex vault) => new(
+        vault.Packs.Count, LivingOf(vault).Count(), LivingOf(vault).Sum(tip => (long)tip.Pieces - tip.Chunks), LivingOf(vault).Sum(tip => tip.EntryBytes));
 
     private static bool WaitsForRuns(VaultView view) =>
         view.Listing.Days.Where(day => !view.Runs.CandidatesOf(day).Any()).ToList() is { Count: > MaximumUnmergedDays } days
@@ -157,7 +158,7 @@ internal sealed class RehearsalRound(IVaultStore store, Func<VaultSeals> seals, 
         {
             if (WaitsForRuns(view))
                 return null;
-            var step = new RangeRehearsal(regions, reader, vault, _estimate) { Postponed = postponed };
+            var step = new RangeRehearsal(regions, reader, vault) { Postponed = postponed };
             await StepAsync(step, view, vault, interval, cancellationToken);
             isDone = step.Suspects.Count == 0;
             return step;

@@ -94,7 +94,7 @@ internal sealed class VaultAgeing
         var batch = await CountAsync(async () => end = CountTested(await TestAsync(writer, first, cancellationToken)));
         return new TestFigures(age, alone, batch, end - first, writer.EstimateRestore()!);
 
-        Task TestAloneAsync(LedgerId id) => new RangeRehearsal(ReadOnlyRegions.Of(Settings), reader, writer.Index, new RestoreEstimate())
+        Task TestAloneAsync(LedgerId id) => new RangeRehearsal(ReadOnlyRegions.Of(Settings), reader, writer.Index)
             .RunAsync(IdRange.Of(id.Value), [id.Value], writesBase: false, cancellationToken);
     }
 

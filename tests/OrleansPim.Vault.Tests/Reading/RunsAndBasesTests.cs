@@ -193,7 +193,7 @@ public sealed class RunsAndBasesTests : IDisposable
     {
         await _aged.LiveAsync(days: 10);
         var (estimate, view) = (new RestoreEstimate(), await VaultView.ReadAsync(_aged.Vault.Store, _aged.Vault.Store, ScratchSpace.In(), based: null, Stop));
-        var size = new VaultSize(Packs: 10, Subscribers: 1_000_000, Pieces: 2_190_000_000);
+        var size = new VaultSize(Packs: 105_000, Subscribers: 1_000_000, Pieces: 2_190_000_000, EntryBytes: 2_000_000_000_000);
         estimate.Observe(view, added: 0, size);
         var cached = estimate.Of(size)!;
         foreach (var folder in (string[])[RunManifest.Folder, BaseCatalog.Folder])
@@ -215,12 +215,24 @@ public sealed class RunsAndBasesTests : IDisposable
         await _aged.LiveAsync();
         var estimate = new RestoreEstimate();
         await using var view = await VaultView.ReadAsync(_aged.Vault.Store, _aged.Vault.Store, ScratchSpace.In(), based: null, Stop);
-        estimate.AddSubscriber(TimeSpan.FromMilliseconds(0.3), items: 0, isFromBase: false);
-        estimate.Observe(view, added: 0, new VaultSize(Packs: 5, Subscribers: 3, Pieces: 15));
+        estimate.Observe(view, added: 0, new VaultSize(Packs: 5, Subscribers: 3, Pieces: 15, EntryBytes: 15_000));
 
-        var work = estimate.Of(new VaultSize(Packs: 100, Subscribers: 1_000_000, Pieces: 1_000_000))!;
+        var work = estimate.Of(new VaultSize(Packs: 100, Subscribers: 1_000_000, Pieces: 1_000_000, EntryBytes: 400_000_000))!;
 
         Assert.InRange(work.On(new RestoreCapacity(Shards: 1, Cores: 2, IsCloud: false)).TotalSeconds, 1_145 / 2, 1_145 * 2);
         Assert.InRange(work.BaseShare, 0, 0.001);
+    });
+
+    [Fact]
+    public Task The_estimate_of_a_restore_counts_entries_and_no_photos() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var tip = await _aged.Kept.AskAsync(writer => Task.FromResult(writer.Index.Tips.Subscribers["ann"]));
+        await using var reader = await VaultReader.OpenAsync(_aged.Vault.Store, ScratchSpace.In(), IdRange.All, Stop);
+
+        var history = await reader.ReadWholeAsync(tip.Subscriber, Stop);
+
+        Assert.NotEmpty(history.Content);
+        Assert.Equal(history.Pieces.Sum(stored => (long)stored.Piece.Length), tip.EntryBytes);
     });
 }

@@ -5,7 +5,7 @@ namespace OrleansPim.Tests.Vault.Rehearsing;
 /// <summary>Goal: the estimate promises no more than processes and regions can do. Method: the same work on different capacities.</summary>
 public sealed class RestoreEstimateTests
 {
-    private static readonly RestoreWork Million = new(TimeSpan.Zero, TimeSpan.FromSeconds(10_000), Subscribers: 1_000_000, BaseShare: 1);
+    private static readonly RestoreWork Million = new(TimeSpan.Zero, TimeSpan.FromSeconds(42_000), Subscribers: 1_000_000, BaseShare: 1);
 
     [Fact]
     public void Cores_that_no_process_uses_do_not_shorten_a_restore()
@@ -22,5 +22,5 @@ public sealed class RestoreEstimateTests
 
     [Fact]
     public void No_number_of_shards_beats_the_write_limit_of_a_bucket() =>
-        Assert.InRange(Million.On(new RestoreCapacity(Shards: 1_000, Cores: 1_000, IsCloud: true)).TotalMinutes, 19, 20);
+        Assert.InRange(Million.On(new RestoreCapacity(Shards: 1_000, Cores: 1_000, IsCloud: true)).TotalMinutes, 21, 23);
 }
