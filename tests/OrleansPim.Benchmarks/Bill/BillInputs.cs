@@ -27,12 +27,13 @@ internal sealed record BillInputs(
     public static BillInputs Read(string path) => JsonSerializer.Deserialize<BillInputs>(File.ReadAllText(path), Json) is
     {
         Workload: { Contacts: > 0, Events: > 0, ChangesPerDay: > 0, AgeInDays: >= SampleMonth.Days, InvitationsPerDay: >= 0, SharedCalendars: >= 0 },
-        Deployment: { Subscribers.Count: > 0, RestartsPerMonth: >= 0, ShareOfPollsAfterRestart: >= 0 and <= 1 },
+        Deployment: { Subscribers.Count: > 0, RestartsPerMonth: >= 0, ShareOfPollsAfterRestart: >= 0 and <= 1, UsableCoresPerMachine: > 0 },
     } inputs
         ? inputs.WithValidPlacements()
         : throw new JsonException(
             $"The bill needs a number of subscribers, contacts, events, changes, and an age of {SampleMonth.Days} days or more. "
-            + "Invitations, shared calendars and restarts must not be negative, and shareOfPollsAfterRestart must be 0 to 1.");
+            + "Invitations, shared calendars and restarts must not be negative, shareOfPollsAfterRestart must be 0 to 1, "
+            + "and usableCoresPerMachine must be positive.");
 
     private BillInputs WithValidPlacements()
     {
@@ -77,7 +78,8 @@ internal sealed record BillWorkload(
     double PhotoBytes,
     double FrequentPollsPerDay = 96,
     double InvitationsPerDay = 0.5,
-    double SharedCalendars = 1);
+    double SharedCalendars = 1,
+    double ShareOfPhotosDownloadedPerMonth = 0.02);
 
 internal sealed record BillDeployment(
     IReadOnlyList<int> Subscribers,
@@ -93,4 +95,9 @@ internal sealed record BillDeployment(
     double DaysOfVaultLock = 427,
     double DaysOfDeletedVaultFiles = 30,
     double RestartsPerMonth = 4.3,
-    double ShareOfPollsAfterRestart = 0.05);
+    double ShareOfPollsAfterRestart = 0.05,
+    double PeakFactor = 4,
+    double UsableCoresPerMachine = 2.8,
+    double CpuSecondsPerPoll = 0.0044,
+    double CpuSecondsPerChange = 0.0132,
+    double CpuSecondsPerPhotoGigabyte = 18);

@@ -31,6 +31,9 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
     /// <summary>The age at which the documented lifecycle rule moves a photo.</summary>
     private const double DaysUntilCold = 35;
 
+    /// <summary>The bytes of an average photo, and the share of the downloads that are of photos older than <see cref="DaysUntilCold"/>.</summary>
+    private const double PhotoLength = 3e6, ShareOfOldDownloads = 0.3;
+
     /// <summary>A poll is two PROPFINDs and two syncs.</summary>
     private const int RequestsPerPoll = 4;
 
@@ -92,8 +95,29 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
     /// <summary>The sum of the lines for gc, scrub, census and vault.</summary>
     public double BackgroundDollars => Background().Sum(line => line.Dollars);
 
-    /// <summary>The monthly costs of features that not every deployment has, which are in no total.</summary>
-    public IReadOnlyList<BillLine> Additions => [Invitations, Shares, Photos, ColdPhotos];
+    /// <summary>The monthly costs of features that not every deployment has, and the sum of all monthly costs.</summary>
+    public IReadOnlyList<BillLine> Additions =>
+    [
+        Invitations, Shares, Photos, PhotoTraffic,
+        new("both with old photos in the cold tier", Assumed, Photos.Dollars + PhotoTraffic.Dollars + ColdTierDifference),
+        new("**everything**", Computed, Everything),
+        new("**everything, with the cold tier**", Computed, Everything + ColdTierDifference),
+    ];
+
+    /// <summary>The machines for silos and gateways: enough for the peak while one is down.</summary>
+    public int Machines
+    {
+        get
+        {
+            var requests = (_workload.PollsPerDay * _deployment.CpuSecondsPerPoll) + (_workload.ChangesPerDay * _deployment.CpuSecondsPerChange);
+            var photos = _workload.PhotoBytes / _workload.AgeInDays / Gigabyte * _deployment.CpuSecondsPerPhotoGigabyte;
+            var cores = _deployment.PeakFactor * subscribers * (requests + photos) / TimeSpan.SecondsPerDay;
+            return Math.Max(_deployment.Machines, (int)Math.Ceiling(cores / _deployment.UsableCoresPerMachine) + 1);
+        }
+    }
+
+    private double Everything =>
+        Dollars + Invitations.Dollars + Shares.Dollars + Photos.Dollars + PhotoTraffic.Dollars + MonthlyExtras.Sum(line => line.Dollars);
 
     // What an invitation adds to its change: the delivery, and for the guest one more backup with the message, and a poll that finds a change.
     private BillLine Invitations
@@ -130,8 +154,28 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
         }
     }
 
-    // The same with a lifecycle rule. The vault is at the first provider.
-    private BillLine ColdPhotos
+    // A pruning rewrites as many photos as are new, and reads them back. The deleted packs are kept for a while.
+    private BillLine PhotoTraffic
+    {
+        get
+        {
+            var (bytes, added) = (subscribers * _workload.PhotoBytes, subscribers * _workload.PhotoBytes * ShareOfNewPhotos);
+            var (chunks, packs) = (added / PhotoChunk, added / PackWriter.FullLength);
+            var uploads = new Usage(Writes: Regions * (chunks + (added / PhotoLength)), RemoteBytes: (Regions - 1) * added, WrittenBytes: Regions * added);
+            var backups = new Usage(Reads: chunks, Writes: packs);
+            var pruning = new Usage(Reads: 2 * added / PackSlice, Writes: packs);
+            var searches = Listing(bytes / PhotoChunk, RegionCensus.PaidPageLength) * (1 + _deployment.VerificationsPerMonth);
+            var downloaded = bytes * _workload.ShareOfPhotosDownloadedPerMonth;
+            var requests = Price(uploads + backups + pruning + searches + new Usage(Reads: downloaded / PhotoChunk));
+            var dollars = requests + VaultStorage(DeletedPhotoBytes) + (downloaded / Gigabyte * _providers[0].GigabyteToInternet);
+            return new BillLine("their uploads, backups, pruning and downloads", Assumed, dollars);
+        }
+    }
+
+    private double DeletedPhotoBytes => subscribers * _workload.PhotoBytes / _workload.AgeInDays * _deployment.DaysOfDeletedVaultFiles;
+
+    // What a lifecycle rule changes. The vault is at the first provider.
+    private double ColdTierDifference
     {
         get
         {
@@ -139,8 +183,19 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
             var regions = _providers.Sum(provider => ColdDifference(provider, bytes, bytes / PhotoChunk, monthlyReads: 0));
             var packs = bytes / PackWriter.FullLength;
             var vault = ColdDifference(_providers[0], bytes, packs, monthlyReads: packs * _deployment.VerificationsPerMonth);
-            return new BillLine("the same with old photos in the cold tier", Assumed, Photos.Dollars + regions + vault);
+            return regions + vault + ColdTrafficDifference(_providers[0], bytes);
         }
+    }
+
+    // Prunings and downloads pay for reading cold photos. A rewritten pack is hot again for its first days, and the deleted one stays cold.
+    private double ColdTrafficDifference(ProviderPrices provider, double bytes)
+    {
+        if (provider.Cold is not { } cold)
+            return 0;
+        var read = bytes * (ShareOfNewPhotos + (_workload.ShareOfPhotosDownloadedPerMonth * ShareOfOldDownloads));
+        var retrieval = (read / Gigabyte * cold.GigabyteRead) + (read / PackSlice / 1e6 * cold.MillionReads);
+        var hotAgain = bytes * Math.Min(1, DaysUntilCold / _workload.AgeInDays);
+        return retrieval + ((hotAgain - DeletedPhotoBytes) / Gigabyte * (provider.GigabyteMonth - cold.GigabyteMonth));
     }
 
     private double ShareOfNewPhotos => Days / _workload.AgeInDays;
@@ -160,22 +215,36 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
         return storage + retrieval + reads + moves;
     }
 
-    /// <summary>The costs that are in no total: three monthly ones of the vault, and that of one full restore.</summary>
+    /// <summary>Three monthly costs of the vault that the total omits, and that of one full restore.</summary>
     public IReadOnlyList<BillLine> Extras
     {
         get
         {
-            // A pruning deletes each pack and run after the retention, and with them the photos that it has rewritten.
-            var (photos, oneBase) = (_workload.PhotoBytes, measured.BaseBytes / 2);
-            var deletedPerDay = ((measured.VaultBytes + measured.RunBytes + photos) / _workload.AgeInDays) + (oneBase / DaysPerBase);
+            var photos = _workload.PhotoBytes;
+            return
+            [
+                .. MonthlyExtras,
+                new("one full restore, without photos", Computed, Price(Restore(measured.Bytes, measured.Blobs, measured.RunBytes + OneBase))),
+                new("its photos, in addition", Assumed, Price(Restore(photos, photos / PhotoChunk, photos))),
+            ];
+        }
+    }
+
+    private double OneBase => measured.BaseBytes / 2;
+
+    // A pruning deletes each pack and run after the retention.
+    private BillLine[] MonthlyExtras
+    {
+        get
+        {
+            var deletedPerDay = ((measured.VaultBytes + measured.RunBytes) / _workload.AgeInDays) + (OneBase / DaysPerBase);
             var lockedBases = Math.Max(0, (_deployment.DaysOfVaultLock / DaysPerBase) - 2);
+            var photoPacks = subscribers * _workload.PhotoBytes / PackWriter.FullLength;
             return
             [
                 new("deleted files of the vault, a month", Computed, VaultStorage(subscribers * deletedPerDay * _deployment.DaysOfDeletedVaultFiles)),
-                new("bases that the lock keeps, a month", Computed, VaultStorage(subscribers * lockedBases * oneBase)),
-                new("listings of the photos' packs, a month", Assumed, Price(PackListings(subscribers * photos / PackWriter.FullLength))),
-                new("one full restore, without photos", Computed, Price(Restore(measured.Bytes, measured.Blobs, measured.RunBytes + oneBase))),
-                new("its photos, in addition", Assumed, Price(Restore(photos, photos / PhotoChunk, photos))),
+                new("bases that the lock keeps, a month", Computed, VaultStorage(subscribers * lockedBases * OneBase)),
+                new("listings of the photos' packs, a month", Assumed, Price(PackListings(photoPacks))),
             ];
         }
     }
@@ -251,9 +320,9 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
     // Each gateway and the vault process count as a whole idle node, which is an upper bound.
     private BillLine[] Fixed() =>
     [
-        new("idle processes", Measured, Price(measured.IdleSecond * TimeSpan.FromDays(Days).TotalSeconds * ((2 * _deployment.Machines) + 1))),
+        new("idle processes", Measured, Price(measured.IdleSecond * TimeSpan.FromDays(Days).TotalSeconds * ((2 * Machines) + 1))),
         new("storage", Measured, Storage(subscribers * ((Regions * measured.Bytes) + measured.VaultBytes))),
-        new("machines and monitoring", Assumed, (_deployment.Machines * _prices.Machine) + _prices.VaultMachine + _prices.LoadBalancerAndMonitoring),
+        new("machines and monitoring", Assumed, (Machines * _prices.Machine) + _prices.VaultMachine + _prices.LoadBalancerAndMonitoring),
     ];
 
     // Verification lists a page each second, at the pace that covers a region in half of its interval.
