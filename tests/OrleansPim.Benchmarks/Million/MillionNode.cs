@@ -4,7 +4,7 @@ using OrleansPim.Clustering.Hosting;
 
 namespace OrleansPim.Benchmarks.Million;
 
-/// <summary>A single node with default settings in a folder that outlasts its processes, and what all those processes cost.</summary>
+/// <summary>A single node with default settings and a heap limit, in a folder that outlasts its processes, and what all those processes cost.</summary>
 internal sealed class MillionNode : IAsyncDisposable
 {
     private const string Token = "the-token-of-the-benchmark-named-million";
@@ -64,16 +64,24 @@ internal sealed class MillionNode : IAsyncDisposable
     public void DeleteRegion(string name) => Directory.Delete(Path.Combine(Data, "regions", name), recursive: true);
 
     /// <summary>Deletes the data folder of the stopped node, with all regions, and runs what <c>pim vault restore --all</c> runs.</summary>
+    /// <returns>The time until phones could be served.</returns>
     /// <exception cref="InvalidOperationException">The restore failed.</exception>
-    public async Task RestoreAsync(CancellationToken cancellationToken)
+    public async Task<TimeSpan> RestoreAsync(CancellationToken cancellationToken)
     {
         Directory.Delete(Data, recursive: true);
+        var (began, served) = (TimeProvider.System.GetTimestamp(), TimeSpan.Zero);
         await using var restore = Start("restore");
+        restore.OnOutput = line =>
+        {
+            if (line.StartsWith("Phase 1 of 2 is done", StringComparison.Ordinal))
+                served = TimeProvider.System.GetElapsedTime(began);
+        };
         var used = await restore.FollowToExitAsync(cancellationToken);
         _endedTime += used.ProcessorTime;
         _endedPeak = Math.Max(_endedPeak, used.PeakBytes);
         if (used.ExitCode != 0)
             throw new InvalidOperationException($"The restore ended with exit code {used.ExitCode}.");
+        return served;
     }
 
     public async ValueTask DisposeAsync()
@@ -87,6 +95,7 @@ internal sealed class MillionNode : IAsyncDisposable
         _folder,
         [Path.Combine(_options.Node ?? AppContext.BaseDirectory, "OrleansPim.Silo.dll")],
         [
+            ("DOTNET_GCHeapHardLimit", $"{_options.HeapBytes:X}"),
             ("Pim__Role", role),
             ("Pim__DataPath", Data),
             ("Pim__Demo__Subscriber", string.Empty),

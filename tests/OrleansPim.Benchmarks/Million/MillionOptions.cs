@@ -5,7 +5,8 @@ namespace OrleansPim.Benchmarks.Million;
 /// <summary>The command line of <see cref="MillionBenchmark"/>.</summary>
 internal sealed record MillionOptions
 {
-    public const string Usage = "million [--accounts 1000000] [--realistic 300] [--interval-seconds 300] [--keep FOLDER] [--node FOLDER]";
+    public const string Usage =
+        "million [--accounts 1000000] [--realistic 300] [--interval-seconds 300] [--heap-mebibytes 3584] [--keep FOLDER] [--node FOLDER]";
 
     /// <summary>The accounts with five contacts each.</summary>
     public int Accounts { get; init; } = 1_000_000;
@@ -15,6 +16,9 @@ internal sealed record MillionOptions
 
     /// <summary>The time between backup runs.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>The heap limit of the node and the restore. Without one, a node's caches grow with the machine's memory.</summary>
+    public long HeapBytes { get; init; } = 3_584L << 20;
 
     /// <summary>The folder that keeps the node and the progress, so that a later run continues after the last finished step.</summary>
     public string? Keep { get; init; }
@@ -42,6 +46,7 @@ internal sealed record MillionOptions
             ("--accounts", > 0) => this with { Accounts = number },
             ("--realistic", >= 0) => this with { Realistic = number },
             ("--interval-seconds", >= 10) => this with { Interval = TimeSpan.FromSeconds(number) },
+            ("--heap-mebibytes", >= 256) => this with { HeapBytes = (long)number << 20 },
             ("--keep", _) => this with { Keep = Path.GetFullPath(value) },
             ("--node", _) => this with { Node = Path.GetFullPath(value) },
             _ => null,

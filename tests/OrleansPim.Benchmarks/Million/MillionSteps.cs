@@ -74,6 +74,7 @@ internal sealed class MillionSteps(MillionNode node, string folder, MillionOptio
     {
         var began = Time.GetTimestamp();
         await node.KillAsync();
+        node.ForgetPeak();
         await node.StartAsync(stop);
         var ready = Time.GetElapsedTime(began);
         await WaitAsync(status => status.Healthy);
@@ -91,13 +92,12 @@ internal sealed class MillionSteps(MillionNode node, string folder, MillionOptio
         }
 
         await node.KillAsync();
+        node.ForgetPeak();
         var completeAt = vault.CompleteAt ?? throw new InvalidOperationException("No backup has completed since the node started.");
         await File.WriteAllTextAsync(_lossFile, JsonSerializer.Serialize(new Loss(completeAt, Time.GetUtcNow() + Second)), stop);
-        var began = Time.GetTimestamp();
-        await node.RestoreAsync(stop);
-        var seconds = Time.GetElapsedTime(began).TotalSeconds;
+        var served = await node.RestoreAsync(stop);
         await node.StartAsync(stop);
-        return $"the restore took {seconds:0} s; the estimate was {(vault.SecondsToRestore is { } estimate ? $"{estimate:0} s" : "unknown")}";
+        return $"phase 1 took {served.TotalSeconds:0} s; the estimate was {(vault.SecondsToRestore is { } estimate ? $"{estimate:0} s" : "unknown")}";
     }
 
     private async Task<string> CompareAsync()

@@ -14,6 +14,9 @@ internal sealed class MeasuredProcess : IAsyncDisposable
 
     private MeasuredProcess(Process process) => _process = process;
 
+    /// <summary>Gets the further lines of its standard output.</summary>
+    public Action<string>? OnOutput { get; set; }
+
     /// <summary>Processor time that it has used so far.</summary>
     public TimeSpan ProcessorTime
     {
@@ -55,11 +58,12 @@ internal sealed class MeasuredProcess : IAsyncDisposable
         foreach (var (name, value) in environment)
             start.Environment[name] = value;
         var process = Process.Start(start)!;
-        process.OutputDataReceived += (_, _) => { };
+        var measured = new MeasuredProcess(process);
+        process.OutputDataReceived += (_, line) => measured.OnOutput?.Invoke(line.Data ?? string.Empty);
         process.ErrorDataReceived += (_, line) => Console.Error.WriteLine(line.Data);
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
-        return new MeasuredProcess(process);
+        return measured;
     }
 
     /// <summary>The path of a file that lies beside this program, as all our programs do.</summary>

@@ -25,7 +25,7 @@ internal static class PhonesBenchmark
         AnsiConsole.MarkupLineInterpolated($"[bold]phones[/]: {options.Subscribers} subscribers, each {options.Shape}");
         await using var node = await PhoneNode.StartAsync(program: null, cancellationToken);
         await node.FillAsync(options.Subscribers, options.Shape, cancellationToken);
-        if (options.Parts.Contains("cold"))
+        if (options.Parts.Contains("cold") || options.Parts.Contains("cold-polls"))
             await CompareColdAsync(node, options, cancellationToken);
         if (options.Parts.Contains("sustained"))
             await SustainAsync(node, options, cancellationToken);
@@ -47,7 +47,8 @@ internal static class PhonesBenchmark
             await other.FillAsync(count, options.Shape, cancellationToken);
         PhoneNode[] nodes = other is null ? [own] : [own, other];
         var table = new Table().AddColumns("cold", "build", "region reads", "bytes read", "from files", "round trips", "memory kept", "CPU ms", "a second");
-        foreach (var (name, task) in new[] { ("poll", Poll(cancellationToken)), ("PUT", Put(cancellationToken)) })
+        (string, Func<PollingPhone, Task>)[] tasks = [("poll", Poll(cancellationToken)), ("PUT", Put(cancellationToken))];
+        foreach (var (name, task) in options.Parts.Contains("cold") ? tasks : tasks[..1])
         {
             foreach (var node in nodes)
                 await new PhoneLoad(node, node.Phones[..count], task).RunClosedAsync(2, options.Step);

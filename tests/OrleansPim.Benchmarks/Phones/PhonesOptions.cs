@@ -7,8 +7,8 @@ namespace OrleansPim.Benchmarks.Phones;
 internal sealed record PhonesOptions
 {
     public const string Usage =
-        "phones [--beside FOLDER|plaintext|unscheduled] [--only cold,heap,overload,sustained] [--subscribers 300] [--seconds 600] [--step-seconds 15] "
-        + "[--contacts 500] [--events 1000] [--changes 60]; at least 8 subscribers";
+        "phones [--beside FOLDER|plaintext|unscheduled] [--only cold,cold-polls,heap,overload,sustained] [--subscribers 300] [--seconds 600] "
+        + "[--step-seconds 15] [--contacts 500] [--events 1000] [--changes 60]; at least 8 subscribers";
 
     private static readonly string[] AllParts = ["cold", "heap", "overload", "sustained"];
 
@@ -38,7 +38,7 @@ internal sealed record PhonesOptions
         return (name, number) switch
         {
             ("--beside", _) => this with { Beside = value },
-            ("--only", _) when value.Split(',') is var parts && parts.All(AllParts.Contains) => this with { Parts = parts },
+            ("--only", _) when value.Split(',') is var parts && parts.All(part => part == "cold-polls" || AllParts.Contains(part)) => this with { Parts = parts },
             ("--subscribers", >= 8) => this with { Subscribers = number },
             ("--seconds", > 0) => this with { Duration = TimeSpan.FromSeconds(number) },
             ("--step-seconds", > 0) => this with { Step = TimeSpan.FromSeconds(number) },
