@@ -13,6 +13,9 @@ internal sealed record CliEnvironment(TextWriter Output, TextWriter Error, Func<
     /// <summary>Whether <see cref="Input"/> is a keyboard.</summary>
     public bool IsInteractive { get; init; }
 
+    /// <summary>Whether <see cref="Error"/> is a terminal, which gets the progress of long reports.</summary>
+    public bool ShowsProgress { get; init; }
+
     /// <summary>Runs the node's program with arguments, in place of a child process; <see langword="null"/> to start one.</summary>
     public Func<IEnumerable<string>, Task<int>>? RunNode { get; init; }
 
@@ -27,6 +30,10 @@ internal sealed record CliEnvironment(TextWriter Output, TextWriter Error, Func<
         (Variable("PATH") ?? string.Empty).Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries).Select(entry => Path.Combine(entry, program));
 
     /// <summary>Returns the environment of the current process.</summary>
-    public static CliEnvironment OfProcess() =>
-        new(Console.Out, Console.Error, Environment.GetEnvironmentVariable, Environment.CurrentDirectory) { Input = Console.In, IsInteractive = !Console.IsInputRedirected };
+    public static CliEnvironment OfProcess() => new(Console.Out, Console.Error, Environment.GetEnvironmentVariable, Environment.CurrentDirectory)
+    {
+        Input = Console.In,
+        IsInteractive = !Console.IsInputRedirected,
+        ShowsProgress = !Console.IsErrorRedirected,
+    };
 }

@@ -1,6 +1,4 @@
-using System.Globalization;
 using OrleansPim.Cli.Output;
-using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Bulk;
@@ -37,18 +35,20 @@ internal sealed record ImpactReport(
 
     /// <summary>Looks at all subscribers, page by page.</summary>
     public static async Task<ImpactReport> CollectAsync(
-        AdministrationClient client, TimeProvider time, Printer? printer, CancellationToken cancellationToken)
+        AdministrationClient client, TimeProvider time, SubscriberProgress progress, Printer? printer, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         var affected = new List<AffectedSubscriber>();
         var (count, regions) = (0L, default(RegionsReport));
-        await foreach (var page in Paging.ReadAsync(
-            (string? after) => client.GetImpactAsync(after, ImpactPage.MaximumLimit, cancellationToken), page => page.After))
+        await foreach (var page in progress.WalkAsync(
+            after => client.GetImpactAsync(after, ImpactPage.MaximumLimit, cancellationToken), page => (page.Checked, page.After), cancellationToken))
         {
+            // The walk may take minutes, so the operator first learns what it cannot find out.
+            var isFirstOfMany = regions is null && page.After is not null;
+            if (isFirstOfMany && printer is not null)
+                ImpactTable.PrintRegions(printer, page.Regions);
             affected.AddRange(page.Affected);
             (count, regions) = (count + page.Checked, page.Regions);
-            if (page.After is { } last)
-                printer?.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers checked: {count:N0}; affected: {affected.Count:N0}; up to {last} ..."));
         }
 
         return new ImpactReport(

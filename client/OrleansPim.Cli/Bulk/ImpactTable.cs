@@ -15,14 +15,7 @@ internal static class ImpactTable
     {
         if (report.Subscribers.Count > 0)
             printer.Show(TableOf(report));
-        foreach (var region in report.Regions?.Regions ?? [])
-        {
-            if (!ImpactReport.IsWhole(region))
-                printer.Line($"Region {region.Name}: {StateOf(region)}");
-            if (region.Diagnosis is { IsHealthy: false } diagnosis)
-                DiagnosisText.Print(printer, region.Name, diagnosis);
-        }
-
+        PrintRegions(printer, report.Regions);
         printer.Line(string.Create(
             CultureInfo.InvariantCulture,
             $"Subscribers checked: {report.Checked:N0} in {report.Seconds:0.0} s; "
@@ -46,6 +39,18 @@ internal static class ImpactTable
 
         if (report.Subscribers.Any(one => one.State == AffectedSubscriber.Paused))
             printer.Line(PauseText.AfterLoss);
+    }
+
+    /// <summary>Prints the state of the regions that are not healthy, which concerns all subscribers.</summary>
+    public static void PrintRegions(Printer printer, RegionsReport? regions)
+    {
+        foreach (var region in regions?.Regions ?? [])
+        {
+            if (!ImpactReport.IsWhole(region))
+                printer.Line($"Region {region.Name}: {StateOf(region)}");
+            if (region.Diagnosis is { IsHealthy: false } diagnosis)
+                DiagnosisText.Print(printer, region.Name, diagnosis);
+        }
     }
 
     private static void PrintRepair(Printer printer, ImpactReport report)
@@ -97,6 +102,8 @@ internal static class ImpactTable
     {
         (false, _) => $"is not responding. {Lacks}",
         (_, false) => $"{(region.Quarantined ? "is quarantined" : "has no vote")}. {Lacks}",
+        _ when region.Comparison is { } comparison => "may be incomplete: outdated replicas are unknown until it is compared with the other regions. "
+            + $"{comparison} Holds and missing heads are found without that.",
         _ => "may be incomplete. After a start or a missed write, it is compared with the other regions. Try again when pim status reports healthy.",
     };
 

@@ -1,4 +1,3 @@
-using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Bulk;
@@ -11,11 +10,11 @@ internal sealed record ReleaseOverview(long Checked, IReadOnlyList<ReleaseTotal>
 {
     /// <summary>Sums the histories of all subscribers.</summary>
     public static async Task<ReleaseOverview> CollectAsync(
-        AdministrationClient client, string? since, Printer? printer, CancellationToken cancellationToken)
+        AdministrationClient client, string? since, SubscriberProgress progress, CancellationToken cancellationToken)
     {
         var (count, unknown) = (0L, new List<SubscriberReleases>());
         var totals = new Dictionary<string, ReleaseTotal>(StringComparer.Ordinal);
-        await foreach (var subscriber in ReleaseWalk.RunAsync(client, since, printer, cancellationToken).ConfigureAwait(false))
+        await foreach (var subscriber in ReleaseWalk.RunAsync(client, since, progress, cancellationToken).ConfigureAwait(false))
         {
             count++;
             if (subscriber.Detail is not null)

@@ -1,4 +1,3 @@
-using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Bulk;
@@ -14,10 +13,10 @@ internal sealed record ReleaseReach(
     /// <summary>Finds them among all subscribers.</summary>
     /// <exception cref="CliException">No ledger has an entry of that release. The name may be shortened or misspelt.</exception>
     public static async Task<ReleaseReach> CollectAsync(
-        AdministrationClient client, string release, string? since, Printer? printer, CancellationToken cancellationToken)
+        AdministrationClient client, string release, string? since, SubscriberProgress progress, CancellationToken cancellationToken)
     {
         var (count, reached, unknown) = (0L, new List<SubscriberReleases>(), new List<SubscriberReleases>());
-        await foreach (var subscriber in ReleaseWalk.RunAsync(client, since, printer, cancellationToken).ConfigureAwait(false))
+        await foreach (var subscriber in ReleaseWalk.RunAsync(client, since, progress, cancellationToken).ConfigureAwait(false))
         {
             count++;
             var own = subscriber.Releases.Where(one => one.Release == release).ToArray();

@@ -11,11 +11,12 @@ internal sealed record RevertRun(string Release, IReadOnlyList<RevertReport> Rev
 {
     /// <summary>Reverts the release for these subscribers, or for all to whom it wrote or may have written; one that fails does not stop the others.</summary>
     public static async Task<RevertRun> RunAsync(
-        AdministrationClient client, string release, string? since, string? until, IReadOnlyList<string> ids, Printer? printer, CancellationToken cancellationToken)
+        AdministrationClient client, string release, string? since, string? until, IReadOnlyList<string> ids, SubscriberProgress progress, Printer? printer,
+        CancellationToken cancellationToken)
     {
         if (ids.Count == 0)
         {
-            var reach = await ReleaseReach.CollectAsync(client, release, since, printer, cancellationToken).ConfigureAwait(false);
+            var reach = await ReleaseReach.CollectAsync(client, release, since, progress, cancellationToken).ConfigureAwait(false);
             ids = [.. reach.Subscribers.Concat(reach.Unknown).Select(subscriber => subscriber.Id)];
         }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Connecting;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
@@ -29,6 +30,9 @@ internal sealed class CommandContext(CliEnvironment environment)
 
     /// <summary>Where results go.</summary>
     public Printer NewPrinter() => new(environment.Output, environment.Error);
+
+    /// <summary>Where the progress of work over all subscribers goes.</summary>
+    public SubscriberProgress NewProgress(AdministrationClient client) => new(client, environment);
 
     /// <summary>Makes a command do one thing with the node and print what came back.</summary>
     /// <param name="command">The command.</param>

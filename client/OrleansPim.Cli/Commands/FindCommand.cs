@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Connecting;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
@@ -28,9 +29,9 @@ internal static class FindCommand
         context.SetAction(
             command,
             ConnectionOptions.Timeout,
-            (client, parsed, printer, cancellationToken) => WaitAsync(
+            (client, parsed, _, cancellationToken) => WaitAsync(
                 () => client.FindSubscribersAsync(string.Join(' ', parsed.GetRequiredValue(text)), parsed.GetValue(limit), cancellationToken),
-                printer,
+                context.NewProgress(client),
                 context.Environment.Time,
                 cancellationToken),
             Print,
@@ -39,17 +40,20 @@ internal static class FindCommand
     }
 
     // A node loads all subscribers at its first search, so this repeats the search until the result is complete.
-    private static async Task<SearchResult> WaitAsync(Func<Task<SearchResult>> find, Printer? printer, TimeProvider time, CancellationToken cancellationToken)
+    private static async Task<SearchResult> WaitAsync(
+        Func<Task<SearchResult>> find, SubscriberProgress progress, TimeProvider time, CancellationToken cancellationToken)
     {
-        var result = await find().ConfigureAwait(false);
+        var result = await progress.FollowIndexAsync(find(), cancellationToken).ConfigureAwait(false);
+        var (mostSearched, mostRead) = (result.Searched, 0L);
         for (var stalls = 0; !result.IsComplete && stalls < MaximumStalls;)
         {
-            if (stalls == 0)
-                printer?.Hint(string.Create(CultureInfo.InvariantCulture, $"The node is loading its list of subscribers: {result.Searched:N0} so far."));
+            var read = await progress.ShowIndexAsync(cancellationToken).ConfigureAwait(false) ?? 0;
             await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
-            var before = result.Searched;
             result = await find().ConfigureAwait(false);
-            stalls = result.Searched > before ? 0 : stalls + 1;
+            var hasAdvanced = result.Searched > mostSearched || read > mostRead;
+            stalls = hasAdvanced ? 0 : stalls + 1;
+            mostSearched = Math.Max(mostSearched, result.Searched);
+            mostRead = Math.Max(mostRead, read);
         }
 
         return result;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Output;
-using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
@@ -42,11 +42,12 @@ internal static class GarbageCommand
             command,
             Timeout,
             async (client, parsed, printer, cancellationToken) => parsed.GetValue(dryRun)
-                ? await CountAsync(client, cancellationToken).ConfigureAwait(false)
+                ? await CountAsync(client, context.NewProgress(client), cancellationToken).ConfigureAwait(false)
                 : await GarbageRun.CollectAsync(
                     client,
                     parsed.GetValue(all) || parsed.GetValue(grace) < DefaultGraceMinutes,
                     TimeSpan.FromMinutes(parsed.GetValue(grace)),
+                    context.NewProgress(client),
                     printer,
                     cancellationToken).ConfigureAwait(false),
             static (printer, result) =>
@@ -66,13 +67,12 @@ internal static class GarbageCommand
     /// <summary>The number of subscribers that are queried in parallel. The node replays the history of each.</summary>
     private const int AtOnce = 8;
 
-    private static async Task<GarbageCount> CountAsync(AdministrationClient client, CancellationToken cancellationToken)
+    private static async Task<GarbageCount> CountAsync(AdministrationClient client, SubscriberProgress progress, CancellationToken cancellationToken)
     {
         var kinds = new SortedDictionary<string, GarbageKind>(StringComparer.Ordinal);
         var subscribers = 0L;
         var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
-        await foreach (var (ids, _) in Paging.ReadAsync(
-            (string? after) => client.ListSubscribersAsync(after, SubscriberList.MaximumLimit, cancellationToken), page => page.After))
+        await foreach (var (ids, _) in progress.ListAsync(cancellationToken))
         {
             var reports = new GarbageReport[ids.Count];
             await Parallel.ForAsync(0, ids.Count, options, async (index, stop) => reports[index] = await client.FindGarbageAsync(ids[index], stop));
@@ -119,17 +119,17 @@ internal sealed record GarbageRun(long Subscribers, long Condemned, long Copies,
 
     /// <summary>Collects page by page; a subscriber that cannot be collected now does not stop the others.</summary>
     public static async Task<GarbageRun> CollectAsync(
-        AdministrationClient client, bool examinesAll, TimeSpan grace, Printer? printer, CancellationToken cancellationToken)
+        AdministrationClient client, bool examinesAll, TimeSpan grace, SubscriberProgress progress, Printer? printer, CancellationToken cancellationToken)
     {
         var run = new GarbageRun(0, 0, 0, 0, 0, []);
-        await foreach (var page in Paging.ReadAsync(
-            (string? after) => client.CollectGarbagePageAsync(after, GarbagePage.DefaultLimit, examinesAll, grace, cancellationToken), page => page.After))
+        await foreach (var page in progress.WalkAsync(
+            after => client.CollectGarbagePageAsync(after, GarbagePage.DefaultLimit, examinesAll, grace, cancellationToken),
+            page => (page.Subscribers, page.After),
+            cancellationToken))
         {
             run = run.With(page);
             if (page.ResumedAfter is { } resumed)
                 printer?.Line($"Resumed an interrupted run after subscriber {resumed}.");
-            if (page.After is not null && run.Subscribers % SubscriberList.MaximumLimit == 0)
-                printer?.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers: {run.Subscribers:N0}; copies deleted: {run.Copies:N0} ..."));
         }
 
         return run;

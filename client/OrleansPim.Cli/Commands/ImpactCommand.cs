@@ -18,7 +18,8 @@ internal static class ImpactCommand
         context.SetAction(
             command,
             Timeout,
-            static (client, _, printer, cancellationToken) => ImpactReport.CollectAsync(client, TimeProvider.System, printer, cancellationToken),
+            (client, _, printer, cancellationToken) =>
+                ImpactReport.CollectAsync(client, TimeProvider.System, context.NewProgress(client), printer, cancellationToken),
             ImpactTable.Print,
             static report => report.IsClear ? ExitCode.Ok : ExitCode.Failed);
         return command;

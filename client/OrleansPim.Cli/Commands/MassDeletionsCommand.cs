@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Output;
-using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
@@ -22,7 +22,7 @@ internal static class MassDeletionsCommand
         context.SetAction(
             command,
             Timeout,
-            (client, parsed, printer, cancellationToken) => CollectAsync(client, since.Read(parsed), printer, cancellationToken),
+            (client, parsed, _, cancellationToken) => CollectAsync(client, since.Read(parsed), context.NewProgress(client), cancellationToken),
             Print,
             static list => list.Unknown.Count == 0 ? ExitCode.Ok : ExitCode.Failed);
         return command;
@@ -49,16 +49,17 @@ internal static class MassDeletionsCommand
             printer.Line($"# {string.Concat(text.ToString(CultureInfo.InvariantCulture).Select(c => char.IsControl(c) ? ' ' : c))}");
     }
 
-    private static async Task<MassDeletionList> CollectAsync(AdministrationClient client, string? since, Printer? printer, CancellationToken cancellationToken)
+    private static async Task<MassDeletionList> CollectAsync(
+        AdministrationClient client, string? since, SubscriberProgress progress, CancellationToken cancellationToken)
     {
         var (count, found) = (0L, new List<SubscriberMassDeletions>());
-        await foreach (var page in Paging.ReadAsync(
-            (string? after) => client.GetMassDeletionsAsync(since, after, SubscriberList.DefaultLimit, cancellationToken), page => page.After))
+        await foreach (var page in progress.WalkAsync(
+            after => client.GetMassDeletionsAsync(since, after, SubscriberList.DefaultLimit, cancellationToken),
+            page => (page.Checked, page.After),
+            cancellationToken))
         {
             found.AddRange(page.Subscribers);
             count += page.Checked;
-            if (page.After is { } last)
-                printer?.Hint(string.Create(CultureInfo.InvariantCulture, $"Subscribers checked: {count:N0}; up to {last} ..."));
         }
 
         return new MassDeletionList(count, [.. found.Where(one => one.Detail is null)], [.. found.Where(one => one.Detail is not null)]);

@@ -25,7 +25,7 @@ internal static class ReleaseCommands
         context.SetAction(
             command,
             Timeout,
-            (client, parsed, printer, cancellationToken) => ReleaseOverview.CollectAsync(client, since.Read(parsed), printer, cancellationToken),
+            (client, parsed, _, cancellationToken) => ReleaseOverview.CollectAsync(client, since.Read(parsed), context.NewProgress(client), cancellationToken),
             ReleaseTables.PrintOverview,
             static overview => overview.Unknown.Count == 0 ? ExitCode.Ok : ExitCode.Failed);
         return command;
@@ -39,8 +39,8 @@ internal static class ReleaseCommands
         context.SetAction(
             command,
             Timeout,
-            (client, parsed, printer, cancellationToken) =>
-                ReleaseReach.CollectAsync(client, parsed.GetRequiredValue(release), since.Read(parsed), printer, cancellationToken),
+            (client, parsed, _, cancellationToken) =>
+                ReleaseReach.CollectAsync(client, parsed.GetRequiredValue(release), since.Read(parsed), context.NewProgress(client), cancellationToken),
             ReleaseTables.PrintReach,
             static reach => reach.Unknown.Count == 0 ? ExitCode.Ok : ExitCode.Failed);
         return command;
@@ -69,7 +69,8 @@ internal static class ReleaseCommands
             Timeout,
             (client, parsed, printer, cancellationToken) =>
                 RevertRun.RunAsync(
-                    client, parsed.GetRequiredValue(release), since.Read(parsed), until.Read(parsed), parsed.GetValue(ids) ?? [], printer, cancellationToken),
+                    client, parsed.GetRequiredValue(release), since.Read(parsed), until.Read(parsed), parsed.GetValue(ids) ?? [], context.NewProgress(client),
+                    printer, cancellationToken),
             ReleaseTables.PrintRun,
             static run => run.Failures.Count == 0 ? ExitCode.Ok : ExitCode.Failed);
         return command;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using OrleansPim.Cli.Bulk;
-using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
@@ -30,7 +29,8 @@ internal static class ResumeListingsCommand
             ListRun<ResumedListings>.Timeout,
             async (client, parsed, printer, cancellationToken) =>
             {
-                var ids = parsed.GetValue(all) ? await ListAllAsync(client, cancellationToken).ConfigureAwait(false) : subscribers.Read(parsed);
+                var listing = parsed.GetValue(all) ? context.NewProgress(client).ListAllAsync(cancellationToken) : Task.FromResult(subscribers.Read(parsed));
+                var ids = await listing.ConfigureAwait(false);
                 var isDryRun = parsed.GetValue(dryRun);
                 return await ListRun<ResumedListings>.RunAsync(
                     client, ids, isDryRun, (node, some, stop) => node.ResumeListingsAsync(some, isDryRun, stop), printer, cancellationToken)
@@ -43,10 +43,4 @@ internal static class ResumeListingsCommand
 
     private static string Describe(ResumedListings resumed, bool isDryRun) =>
         $"{resumed.Id}: paused since {resumed.PausedSince:u}{(isDryRun ? "." : ", and now resumed.")}";
-
-    private static async Task<IReadOnlyList<string>> ListAllAsync(AdministrationClient client, CancellationToken cancellationToken)
-    {
-        var pages = Paging.ReadAsync((string? after) => client.ListSubscribersAsync(after, SubscriberList.MaximumLimit, cancellationToken), page => page.After);
-        return await pages.SelectMany(page => page.Subscribers).ToListAsync(cancellationToken).ConfigureAwait(false);
-    }
 }

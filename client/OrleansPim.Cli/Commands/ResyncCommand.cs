@@ -1,7 +1,6 @@
 using System.CommandLine;
 using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Output;
-using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Sync;
 
@@ -37,25 +36,14 @@ internal static class ResyncCommand
             async (client, parsed, printer, cancellationToken) =>
             {
                 var tags = parsed.GetValue(photos) ? ResyncTags.RenewWithPhotos : parsed.GetValue(plain) ? ResyncTags.Plain : ResyncTags.Renew;
-                var ids = parsed.GetValue(all) ? await ListAllAsync(client, cancellationToken).ConfigureAwait(false) : subscribers.Read(parsed);
+                var listing = parsed.GetValue(all) ? context.NewProgress(client).ListAllAsync(cancellationToken) : Task.FromResult(subscribers.Read(parsed));
+                var ids = await listing.ConfigureAwait(false);
                 return await ListRun<ResyncReport>.RunAsync(
                     client, ids, isDryRun: false, (node, some, stop) => node.ResyncAsync(some, tags, stop), printer, cancellationToken).ConfigureAwait(false);
             },
             Print,
             static run => run.Failures.Count == 0 ? ExitCode.Ok : ExitCode.Failed);
         return command;
-    }
-
-    private static async Task<IReadOnlyList<string>> ListAllAsync(AdministrationClient client, CancellationToken cancellationToken)
-    {
-        var ids = new List<string>();
-        await foreach (var page in Paging.ReadAsync(
-            (string? after) => client.ListSubscribersAsync(after, SubscriberList.MaximumLimit, cancellationToken), page => page.After))
-        {
-            ids.AddRange(page.Subscribers);
-        }
-
-        return ids;
     }
 
     private static void Print(Printer printer, ListRun<ResyncReport> run) =>

@@ -9,6 +9,9 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim top</c> and <c>pim suspension add|remove|list</c>.</summary>
 internal static class TrafficCommands
 {
+    // The first list after a node's start reads every subscriber.
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromHours(1);
+
     public static Command CreateTop(CommandContext context)
     {
         var limit = new Option<int>("--limit")
@@ -24,7 +27,12 @@ internal static class TrafficCommands
     public static Command CreateSuspension(CommandContext context)
     {
         var list = new Command("list", "List the suspended devices and subscribers.");
-        context.SetAction(list, static (client, _, cancellationToken) => client.GetSuspensionsAsync(cancellationToken), PrintSuspensions);
+        context.SetAction(
+            list,
+            ListTimeout,
+            (client, _, _, cancellationToken) =>
+                context.NewProgress(client).FollowIndexAsync(client.GetSuspensionsAsync(cancellationToken), cancellationToken),
+            PrintSuspensions);
         return new Command("suspension", "Suspend an account, or a device that sends too many requests. Phones get status 429 and keep their data.")
         {
             Change(context, "add", "Suspend a subscriber, or one of its devices.", "Suspended", TrafficCalls.SuspendAsync),

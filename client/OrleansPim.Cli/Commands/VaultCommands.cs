@@ -20,7 +20,12 @@ internal static class VaultCommands
         };
         var run = new Command("run", "Update the backup now. Exits with 1 if it is incomplete.") { mayBegin };
         context.SetAction(
-            run, Timeout, (client, parsed, _, cancellationToken) => client.RunVaultAsync(parsed.GetValue(mayBegin), cancellationToken), Print, JudgeRun);
+            run,
+            Timeout,
+            (client, parsed, _, cancellationToken) =>
+                context.NewProgress(client).FollowBackupAsync(client.RunVaultAsync(parsed.GetValue(mayBegin), cancellationToken), cancellationToken),
+            Print,
+            JudgeRun);
         var status = new Command("status", "Show the backup's lag, contents and problems. Exits with 1 if it lists a problem or no run has completed yet.");
         context.SetAction(status, static (client, _, cancellationToken) => client.GetVaultAsync(cancellationToken), Print, JudgeStatus);
         return new Command("vault", "Manage backups (the vault): status, restore, repair, prune.")
@@ -54,6 +59,8 @@ internal static class VaultCommands
                 + (report is { Error: null, Postponed.Count: 0 }
                     ? "The first run has not finished yet. To wait for a complete run: pim vault run"
                     : "The cause is below. After fixing it, run pim vault run"));
+        if (report.Progress is not null)
+            printer.Line(report.Progress);
         if (VaultText.Photos(report) is { } photos)
             printer.Line(photos);
         printer.Line(VaultText.Rehearsals(report));

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Output;
-using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
@@ -19,7 +18,7 @@ internal static class VaultMissingCommands
         context.SetAction(
             command,
             Timeout,
-            static (client, _, _, cancellationToken) => FindAsync(client, cancellationToken),
+            (client, _, _, cancellationToken) => FindAsync(client, context.NewProgress(client), cancellationToken),
             Print,
             static run => run.Subscribers.Count + run.NotRestored == 0 ? ExitCode.Ok : ExitCode.Failed);
         return command;
@@ -31,15 +30,21 @@ internal static class VaultMissingCommands
             "give-up",
             "Accept the loss of all that pim vault missing lists, print that list, and end an unfinished full restore. "
             + "Use it only if no vault has the data: history that is given up cannot be repaired.");
-        context.SetAction(command, Timeout, static (client, _, _, cancellationToken) => GiveUpAsync(client, cancellationToken), Print, static _ => ExitCode.Ok);
+        context.SetAction(
+            command,
+            Timeout,
+            (client, _, _, cancellationToken) => GiveUpAsync(client, context.NewProgress(client), cancellationToken),
+            Print,
+            static _ => ExitCode.Ok);
         return command;
     }
 
-    private static async Task<MissingRun> FindAsync(AdministrationClient client, CancellationToken cancellationToken)
+    private static async Task<MissingRun> FindAsync(AdministrationClient client, SubscriberProgress progress, CancellationToken cancellationToken)
     {
         var restoring = (await client.GetRecoveryAsync(cancellationToken).ConfigureAwait(false)).Restoring;
         var (examined, found) = (0L, new List<MissingSubscriber>());
-        await foreach (var page in Paging.ReadAsync((string? after) => client.FindMissingAsync(after, cancellationToken), page => page.After))
+        await foreach (var page in progress.WalkAsync(
+            after => client.FindMissingAsync(after, cancellationToken), page => (page.Checked, page.After), cancellationToken))
         {
             examined += page.Checked;
             found.AddRange(page.Subscribers);
@@ -49,9 +54,9 @@ internal static class VaultMissingCommands
         return new MissingRun(examined, found, notRestored, IsRestoreUnfinished: restoring is not null);
     }
 
-    private static async Task<MissingRun> GiveUpAsync(AdministrationClient client, CancellationToken cancellationToken)
+    private static async Task<MissingRun> GiveUpAsync(AdministrationClient client, SubscriberProgress progress, CancellationToken cancellationToken)
     {
-        var run = await FindAsync(client, cancellationToken).ConfigureAwait(false);
+        var run = await FindAsync(client, progress, cancellationToken).ConfigureAwait(false);
         if (run is { Subscribers.Count: 0, IsRestoreUnfinished: false })
             return run;
         if (run.Subscribers.Count == 0)

@@ -71,6 +71,10 @@ public sealed class AdministrationClient
     public Task<SearchResult> FindSubscribersAsync(string text, int limit, CancellationToken cancellationToken) =>
         SendAsync<SearchResult>(HttpMethod.Get, $"admin/search?limit={limit}&text={Uri.EscapeDataString(text)}", cancellationToken);
 
+    /// <summary>Gets the progress of the index that searches use.</summary>
+    internal Task<IndexProgress> GetIndexProgressAsync(CancellationToken cancellationToken) =>
+        SendAsync<IndexProgress>(HttpMethod.Get, "admin/search/progress", cancellationToken);
+
     /// <summary>Gets the affected subscribers within one page of all subscribers.</summary>
     /// <param name="after">The id after which the page starts, or <see langword="null"/> for the first page.</param>
     /// <param name="limit">The page size: 1 to <see cref="ImpactPage.MaximumLimit"/>.</param>

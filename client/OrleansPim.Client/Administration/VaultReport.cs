@@ -37,6 +37,9 @@ public sealed record VaultReport(
     /// <summary>Gets the number of subscribers whose earlier photos are still to be checked, after a pruning or a loss of packs.</summary>
     public int Unchecked { get; init; }
 
+    /// <summary>Gets a sentence on the progress and the time left of a running backup, or <see langword="null"/>.</summary>
+    public string? Progress { get; init; }
+
     /// <summary>Gets whether the vault's location is empty or gone. <see cref="Error"/> gives the next step.</summary>
     public bool Gone { get; init; }
 

@@ -129,6 +129,11 @@ public sealed class RegionScrubber
         _knowsCrashes && _absences.Usable.Contains(region) && region is { HasMissedWrites: false, LacksContent: false }
         && _comparison.IsCompared(region) && !_deep.HasBrokenOff(region);
 
+    /// <summary>Returns the progress of the comparison that a region awaits, or <see langword="null"/> if it awaits none or cannot take part.</summary>
+    /// <remarks>This method is thread-safe.</remarks>
+    internal (long Blobs, TimeSpan Elapsed)? FindComparison(Region region) =>
+        _absences.Usable.Contains(region) && !_comparison.IsCompared(region) ? _comparison.FindCompared(region) : null;
+
     /// <summary>Runs scrubs as they become due, until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {

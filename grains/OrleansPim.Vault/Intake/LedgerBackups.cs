@@ -26,6 +26,7 @@ internal sealed class LedgerBackups(TimeProvider time)
     // The subscribers for which a restore test found data missing. The value is true until a run has backed that data up again.
     private readonly Dictionary<LedgerId, bool> _missing = [];
     private HeadWatch _heads = new();
+    private volatile RunProgress? _progress;
     private bool _checksAll;
     private DateTimeOffset _searchedAt = DateTimeOffset.MinValue;
 
@@ -37,6 +38,9 @@ internal sealed class LedgerBackups(TimeProvider time)
 
     /// <summary>The subscribers whose backup the last run did not finish: they were postponed, or wait for their photos.</summary>
     public IReadOnlySet<string> Unfinished { get; private set; } = new HashSet<string>();
+
+    /// <summary>The progress of the first phase; <see langword="null"/> at other times. Any thread may read it.</summary>
+    public RunProgress? Progress => _progress;
 
     /// <summary>Makes the next run examine all ledgers, and check their earlier content too.</summary>
     public void CheckAll()
@@ -136,8 +140,16 @@ internal sealed class LedgerBackups(TimeProvider time)
     private async Task TakeChangesAsync(
         BackupTarget target, IReadOnlyList<HeadChange> changes, SortedDictionary<string, string> postponed, CancellationToken cancellationToken)
     {
-        await ForEachAsync(changes.Select(change => change.Ledger), TakeAsync, cancellationToken);
-        await target.Sink.FlushAsync(cancellationToken);
+        _progress = new RunProgress(time.GetTimestamp(), Done: 0, changes.Count);
+        try
+        {
+            await ForEachAsync(changes.Select(change => change.Ledger), TakeAsync, cancellationToken);
+            await target.Sink.FlushAsync(cancellationToken);
+        }
+        finally
+        {
+            _progress = null;
+        }
 
         // The changes count as backed up, or as part of the backlog, only now that their packs are written.
         foreach (var change in changes.Where(change => !postponed.ContainsKey(change.Ledger.Value)))
@@ -151,6 +163,7 @@ internal sealed class LedgerBackups(TimeProvider time)
                 postponed.Add(ledger.Value, failure);
             else if (intake.IsCut)
                 _backlog.AddWaiting(ledger, _completeAt);
+            _progress = _progress! with { Done = _progress.Done + 1 };
         }
     }
 
@@ -224,6 +237,12 @@ internal sealed class LedgerBackups(TimeProvider time)
         }
     }
 }
+
+/// <summary>How many of the changed ledgers a run has examined.</summary>
+/// <param name="StartedAt">The timestamp at which it began with them.</param>
+/// <param name="Done">The number so far.</param>
+/// <param name="Total">The number of changed ledgers.</param>
+internal sealed record RunProgress(long StartedAt, int Done, int Total);
 
 /// <summary>What one backup reads and writes.</summary>
 /// <param name="Regions">What all ledgers share; only read.</param>

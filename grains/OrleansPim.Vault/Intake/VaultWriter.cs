@@ -90,6 +90,9 @@ internal sealed class VaultWriter : IAsyncDisposable
     /// <summary>The subscribers whose ledgers do not continue the vault's history.</summary>
     public IReadOnlyCollection<string> Forked => _ledgers.Forked;
 
+    /// <inheritdoc cref="LedgerBackups.Progress"/>
+    public RunProgress? Progress => _ledgers.Progress;
+
     /// <summary>Opens a deployment's vault, or creates one if none exists.</summary>
     /// <exception cref="VaultRefusedException">It belongs to another deployment, or cannot be read by this release.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>

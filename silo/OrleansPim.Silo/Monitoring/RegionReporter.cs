@@ -5,6 +5,7 @@ using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Resizing;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Diagnoses;
+using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Settings;
@@ -27,7 +28,8 @@ internal sealed class RegionReporter(
     DiagnosisWatch diagnoses,
     NodeHistory history,
     TimeProvider time,
-    IOptions<NodeOptions> options)
+    IOptions<NodeOptions> options,
+    CensusTaker? census = null)
 {
     /// <summary>Returns the current report.</summary>
     public RegionsReport Report()
@@ -121,9 +123,18 @@ internal sealed class RegionReporter(
         {
             Quarantined = standing.IsQuarantined,
             Verified = status.IsVerified,
+            Comparison = DescribeComparison(status.Region),
             Diagnosis = Report(diagnoses.Of(status.Region.Name)),
             Signature = stores.CredentialOf(status.Region.Name)?.Describe(),
             Warnings = stores.Clouds.TryGetValue(status.Region.Name, out var cloud) ? [.. cloud.Warnings] : null,
         };
+    }
+
+    private string? DescribeComparison(Region region)
+    {
+        if (!options.Value.Role.HoldsLedgers() || scrubber.FindComparison(region) is not var (blobs, elapsed))
+            return null;
+        var pace = elapsed > TimeSpan.Zero ? blobs / elapsed.TotalSeconds : 0;
+        return $"Blobs compared: {TimeLeft.Describe(blobs, census?.Blobs, pace)}.";
     }
 }

@@ -224,7 +224,7 @@ internal static class Adviser
 
             // An incomplete region may have no diagnosis yet: that takes up to a second, and none is made while the region is compared with the others.
             if (!region.IsWhole && kind is null or { Urgency: HealthFinding.Warning } && view.IsStarted)
-                yield return RegionCatchingUp.Report($"Region {region.Name} is not known to be complete yet.");
+                yield return RegionCatchingUp.Report($"Region {region.Name} is not known to be complete yet. {region.Comparison}".TrimEnd());
             if (view.HoldsLedgers && view.Now - (region.LastScrub ?? view.Began) > DailyDeadline)
                 yield return ScrubOverdue.Report($"Region {region.Name} has not been scrubbed for over two days.");
         }

@@ -31,4 +31,7 @@ internal sealed record RegionView(
 
     /// <summary>Whether it answers, votes, and is known to lack nothing.</summary>
     public bool IsWhole { get; init; } = true;
+
+    /// <inheritdoc cref="Client.Administration.RegionReport.Comparison"/>
+    public string? Comparison { get; init; }
 }

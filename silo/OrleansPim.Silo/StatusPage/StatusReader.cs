@@ -176,6 +176,7 @@ internal sealed class StatusReader(
         {
             Step = diagnosis.Step,
             HasVote = report.HasVote,
+            Comparison = report.Comparison,
             IsWhole = report is { Available: true, HasVote: true, Complete: true, Rebuild: null },
         };
     }

@@ -1,3 +1,4 @@
+using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Ledger;
@@ -101,6 +102,21 @@ internal sealed partial class VaultKeeper(
     /// <summary>The period within which every subscriber had a restore test. During the first round, that round's duration so far.</summary>
     public TimeSpan RehearsedWithin => _state.Rehearsals is { } note ? time.GetUtcNow() - (note.CompleteSince ?? note.RoundBegan) : TimeSpan.Zero;
 
+    /// <summary>A sentence on the progress of the running backup; <see langword="null"/> unless it is going through the changed ledgers.</summary>
+    public string? Progress
+    {
+        get
+        {
+            if (_vault?.Writer.Progress is not { Done: > 0 } run)
+                return null;
+            var pace = run.Done / time.GetElapsedTime(run.StartedAt).TotalSeconds;
+            return $"A backup is running. Subscribers done: {TimeLeft.Describe(run.Done, run.Total, pace)}.";
+        }
+    }
+
+    /// <summary>Replaces the time for photos, so that tests can make them lag without a large upload.</summary>
+    internal PhotoPace? InjectedPace { get; set; }
+
     private TimeSpan ScheduledPatience => Interval / 20;
 
     /// <summary>Backs up all changes so far, with their photos, in as many runs as that takes. Only the node's shutdown cancels it.</summary>
@@ -117,6 +133,9 @@ internal sealed partial class VaultKeeper(
                 return state;
         }
     }
+
+    /// <summary>Runs one backup as the schedule does, which may leave photos to the next.</summary>
+    internal Task<VaultState> RunAsScheduledAsync() => StartRunAsync(mayBegin: false, ScheduledPatience);
 
     /// <summary>Runs a backup, and then repeats the restore tests that have failed, so that an operator sees the effect of a repair.</summary>
     /// <inheritdoc cref="RunAsync"/>
@@ -199,7 +218,7 @@ internal sealed partial class VaultKeeper(
             if (isLast && !supervisor.HasQuorum)
                 return;
             var startedAt = time.GetTimestamp();
-            await ((Task)StartRunAsync(mayBegin: false, ScheduledPatience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)RunAsScheduledAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (_state.Error is null && !isLast)
                 merging.Wake();
             await StartRehearsalAsync(ScheduledPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -339,7 +358,8 @@ internal sealed partial class VaultKeeper(
 
         // A stop ends the copying of photos, so that the last run can begin. That run leaves time for its other work.
         var isLast = _stopping.IsCancellationRequested;
-        _vault.Writer.Photos = isLast ? PhotoPace.For(StopLimit) : PhotoPace.For(Interval) with { Pause = _stopping.Token };
+        var pace = isLast ? PhotoPace.For(StopLimit) : PhotoPace.For(Interval) with { Pause = _stopping.Token };
+        _vault.Writer.Photos = InjectedPace ?? pace;
         var run = await _vault.Writer.RunAsync(await ReadSecretsAsync(cancellationToken), cancellationToken);
         if (await _vault.Writer.VerifyAsync(cancellationToken))
             run = await _vault.Writer.RunAsync(await ReadSecretsAsync(cancellationToken), cancellationToken);

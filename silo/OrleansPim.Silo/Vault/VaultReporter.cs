@@ -12,6 +12,7 @@ internal static class VaultReporter
         SecondsOfPhotoDelay = Round(keeper.PhotoDelay),
         WaitingForPhotos = state.Waiting,
         Unchecked = state.Unchecked,
+        Progress = keeper.Progress,
         RecoveryKey = keeper.RecoveryKey,
         AbandonedForks = state.AbandonedForks,
         Unsealed = state.Unsealed,

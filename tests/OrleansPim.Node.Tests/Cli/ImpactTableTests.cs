@@ -21,4 +21,18 @@ public sealed class ImpactTableTests
         Assert.Contains(state, output.ToString(), StringComparison.Ordinal);
         Assert.Equal(lacksEverybody, output.ToString().Contains("Every subscriber", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public void A_running_comparison_is_shown_with_its_time_left()
+    {
+        using var output = new StringWriter();
+        var region = new RegionReport("alpha", Available: true, HasVote: true, Complete: false, null, Reason: "", UnderReplicated: null, Rebuild: null)
+        {
+            Comparison = "Blobs compared: 10 of about 20; about 2 s left.",
+        };
+
+        ImpactTable.PrintRegions(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, false, [region]));
+
+        Assert.Contains("the other regions. Blobs compared: 10 of about 20; about 2 s left.", output.ToString(), StringComparison.Ordinal);
+    }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Cli;
 using OrleansPim.Cli.Bulk;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
@@ -98,9 +99,11 @@ public sealed class ReleaseCommandTests(RunningNode node)
     {
         Assert.Equal(0, (await CommandLine.RunAsync(node, "subscriber", "add", "cli-former")).ExitCode);
         using var http = new HttpClient(new FormerRoutes()) { BaseAddress = node.Administration };
+        var client = new AdministrationClient(http, node.Token);
+        var progress = new SubscriberProgress(client, new CliEnvironment(TextWriter.Null, TextWriter.Null, _ => null, "."));
 
         var run = await RevertRun.RunAsync(
-            new AdministrationClient(http, node.Token), Bad, since: null, until: null, ["cli-former", "cli-nobody"], printer: null, TestContext.Current.CancellationToken);
+            client, Bad, since: null, until: null, ["cli-former", "cli-nobody"], progress, printer: null, TestContext.Current.CancellationToken);
 
         Assert.Equal(["cli-nobody: No such subscriber was ever provisioned."], run.Failures);
         Assert.Equal("cli-former", Assert.Single(run.Reverted).Id);

@@ -26,4 +26,7 @@ public sealed record RegionReport(
 
     /// <summary>Gets the diagnosis and the next step, or <see langword="null"/> if the node runs an older version.</summary>
     public DiagnosisReport? Diagnosis { get; init; }
+
+    /// <summary>Gets a sentence on the progress and the time left of the comparison that the region awaits, or <see langword="null"/>.</summary>
+    public string? Comparison { get; init; }
 }

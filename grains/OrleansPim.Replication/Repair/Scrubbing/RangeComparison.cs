@@ -8,7 +8,7 @@ using OrleansPim.Replication.Stores;
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
 /// <summary>Compares the key ranges that are due, one step at a time, and records the results in the shared progress.</summary>
-/// <remarks>One call at a time; <see cref="IsCompared"/> and <see cref="Blobs"/> may be used from any thread.</remarks>
+/// <remarks>One call at a time; <see cref="IsCompared"/>, <see cref="FindCompared"/> and <see cref="Blobs"/> may be used from any thread.</remarks>
 internal sealed class RangeComparison(RegionSet regions, RepairContext context, SharedProgress progress, SupervisorOptions options)
 {
     private RegisterMemory? _memory;
@@ -23,6 +23,16 @@ internal sealed class RangeComparison(RegionSet regions, RepairContext context, 
         var state = progress.State;
         var stamp = StampOf(state, region);
         return state.Comparison.All(range => ResultOf(range, region)?.Stamp == stamp);
+    }
+
+    /// <summary>Returns the blobs of the ranges that need no further comparison in a region, and the time since the first of them was begun.</summary>
+    public (long Blobs, TimeSpan Elapsed) FindCompared(Region region)
+    {
+        var state = progress.State;
+        var stamp = StampOf(state, region);
+        var compared = state.Comparison.Where(range => ResultOf(range, region)?.Stamp == stamp).ToList();
+        var elapsed = compared.Select(range => progress.AgeOf(ResultOf(range, region))).DefaultIfEmpty().Max();
+        return (compared.Sum(range => Math.Clamp(range.Blobs, 0, int.MaxValue)), elapsed);
     }
 
     /// <summary>Makes all ranges due, on every silo, for the regions whose repair queues request a comparison.</summary>

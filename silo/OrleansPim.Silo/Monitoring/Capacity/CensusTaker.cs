@@ -19,6 +19,9 @@ internal sealed partial class CensusTaker(
     /// <summary>The target for the average listing rate per region.</summary>
     private const double BlobsPerSecond = 100;
 
+    /// <summary>The share of new subscribers that outdates a count.</summary>
+    private const double OutdatingGrowth = 0.5;
+
     /// <summary>The minimum interval between counts of folders, and the delay after a failed count.</summary>
     private static readonly TimeSpan FolderGap = TimeSpan.FromSeconds(5);
 
@@ -50,6 +53,14 @@ internal sealed partial class CensusTaker(
     public static TimeSpan GapAfter(long blobs, bool arePaidFor) =>
         TimeSpan.FromSeconds(Math.Clamp(blobs / BlobsPerSecond, (arePaidFor ? ContainerGap : FolderGap).TotalSeconds, LongestGap.TotalSeconds));
 
+    /// <summary>The wait after a count. It is shorter while subscribers are added quickly, because estimates rest on their number.</summary>
+    public static TimeSpan GapAfter(CensusResult result, bool arePaidFor)
+    {
+        var (shortest, usual) = (GapAfter(0, arePaidFor).TotalSeconds, GapAfter(result.Blobs, arePaidFor).TotalSeconds);
+        var untilOutdated = result.NewSubscribersPerSecond > 0 ? OutdatingGrowth * result.Report.Subscribers / result.NewSubscribersPerSecond : usual;
+        return TimeSpan.FromSeconds(Math.Clamp(untilOutdated, shortest, usual));
+    }
+
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -64,7 +75,7 @@ internal sealed partial class CensusTaker(
         foreach (var region in regions.Regions.Select(region => region.Name.Value).Where(result.Bytes.ContainsKey))
             _bytes[region] = result.Bytes[region];
         _report = result.Report;
-        var gap = GapAfter(result.Blobs, ArePaidFor);
+        var gap = GapAfter(result, ArePaidFor);
         var remaining = gap - (time.GetUtcNow() - result.Report.At);
         return TimeSpan.FromTicks(Math.Clamp(remaining.Ticks, Math.Min(gap.Ticks, SharedPoll.Ticks), gap.Ticks));
     }
@@ -95,8 +106,11 @@ internal sealed partial class CensusTaker(
             return null;
         var seconds = Math.Round(time.GetElapsedTime(startedAt).TotalSeconds / counts.Count, 3);
         var report = new CensusReport(time.GetUtcNow(), seconds, fullest.Subscribers, quota, fullest.NearQuota, fullest.LargestBytes);
-        return new CensusResult(report with { Nearest = fullest.Nearest }, fullest.Blobs, bytes);
+        return new CensusResult(report with { Nearest = fullest.Nearest }, fullest.Blobs, bytes) { NewSubscribersPerSecond = GrowthUntil(report) };
     }
+
+    private double GrowthUntil(CensusReport report) =>
+        _report is { } before && report.At > before.At ? (report.Subscribers - before.Subscribers) / (report.At - before.At).TotalSeconds : 0;
 
     [LoggerMessage(5521, LogLevel.Debug, "The census of region {Region} failed: {Reason}")]
     private partial void LogUncounted(RegionName region, string reason);

@@ -48,7 +48,7 @@ internal sealed partial class SharedCensus(DocumentPool documents, IIdSource ids
     }
 
     private bool IsCurrent(CensusResult result) =>
-        time.GetUtcNow() - result.Report.At is var age && age >= -ClockTolerance && age < CensusTaker.GapAfter(result.Blobs, arePaidFor: false);
+        time.GetUtcNow() - result.Report.At is var age && age >= -ClockTolerance && age < CensusTaker.GapAfter(result, arePaidFor: false);
 
     private async Task<Stored?> TryChangeAsync(Func<Stored, Stored> change, CancellationToken cancellationToken)
     {
@@ -75,6 +75,9 @@ internal sealed partial class SharedCensus(DocumentPool documents, IIdSource ids
 /// <param name="Bytes">The size of each region that could be listed, by name.</param>
 internal sealed record CensusResult(CensusReport Report, long Blobs, IReadOnlyDictionary<string, long> Bytes)
 {
+    /// <summary>The growth since the previous census; 0 if it is unknown.</summary>
+    public double NewSubscribersPerSecond { get; init; }
+
     /// <summary>Whether a deserialized result is complete.</summary>
     internal bool IsValid => this is { Report: { Quota: > 0, Nearest: not null }, Bytes.Count: > 0 and <= 5 };
 }

@@ -20,7 +20,8 @@ internal sealed class SuspensionList(
     {
         var listed = await store.ReadAsync(cancellationToken);
         var waiting = listed.Where(entry => entry.Device is null).ToDictionary(entry => entry.Subscriber);
-        var ids = (await FindProposedAsync(cancellationToken)).Union(waiting.Keys).Where(id => string.CompareOrdinal(id, after) > 0);
+        var proposed = await FindProposedAsync(isFirstPage: after is null, cancellationToken);
+        var ids = proposed.Union(waiting.Keys).Where(id => string.CompareOrdinal(id, after) > 0);
         var accounts = new List<SuspensionEntry>();
         foreach (var some in ids.Order(StringComparer.Ordinal).Chunk(SubscriberList.MaximumLimit).TakeWhile(_ => accounts.Count < SubscriberList.MaximumLimit))
         {
@@ -49,11 +50,16 @@ internal sealed class SuspensionList(
     private static SuspensionEntry? ToEntry(SubscriberInfo account) =>
         account.Suspension is { } suspension ? new SuspensionEntry(account.Id.Value, null, suspension.Since, suspension.By) : null;
 
-    private async Task<IEnumerable<string>> FindProposedAsync(CancellationToken cancellationToken)
+    private async Task<IEnumerable<string>> FindProposedAsync(bool isFirstPage, CancellationToken cancellationToken)
     {
         if (!regions.Allows(Features.AccountTerms))
             return [];
-        await index.FollowAsync(time.GetTimestamp(), cancellationToken);
+
+        // A round lists all subscribers, so the later pages of a long list use that of the first page.
+        var since = time.GetTimestamp() - (isFirstPage ? 0 : index.MaximumAge);
+        var isCurrent = index.View.WholeAt >= since;
+        if (!isCurrent)
+            await index.FollowAsync(since, cancellationToken);
         return index.View is { Unread: not null } view
             ? view.Parts.SelectMany(part => part).Where(entry => entry.IsSuspended).Select(entry => entry.Id)
             : throw new UnavailableException("The subscribers cannot be listed completely, so the list of suspensions would be incomplete.");

@@ -16,6 +16,11 @@ namespace OrleansPim.Silo.Subscribers.Search;
 internal sealed class SubscriberIndex(
     SubscriberListing listing, RegionSet regions, ProfileSource profiles, SubscriberRound round, TimeProvider time, IHostApplicationLifetime lifetime)
 {
+    private static readonly TimeSpan SpareAge = TimeSpan.FromMinutes(1);
+
+    /// <summary>The first round reads every subscriber, and takes far longer than those that follow.</summary>
+    private static readonly TimeSpan LongestCountedRound = TimeSpan.FromMinutes(5);
+
     private static readonly RoundPace Pace = new(Parallel: 64, Patience: TimeSpan.FromSeconds(10));
 
     private readonly CancellationToken _stopping = lifetime.ApplicationStopping;
@@ -23,6 +28,10 @@ internal sealed class SubscriberIndex(
     private volatile IndexView _view = new([], WholeAt: null);
     private Task _round = Task.CompletedTask;
     private long? _began;
+    private long _listed;
+
+    /// <summary>Up to this many subscribers, a result is current only if it covers all changes that were acknowledged before the request.</summary>
+    public int Few { get; init; } = 20_000;
 
     /// <summary>The most memory of the entries, in bytes: a quarter of the heap. A round ends there, and the index is then incomplete.</summary>
     public long MemoryLimit { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4;
@@ -30,8 +39,30 @@ internal sealed class SubscriberIndex(
     /// <summary>The current snapshot of the index.</summary>
     public IndexView View => _view;
 
+    /// <summary>The number of subscribers that the running round has read; <see langword="null"/> between rounds.</summary>
+    public long? Progress
+    {
+        get
+        {
+            lock (_gate)
+                return _round.IsCompleted ? null : Interlocked.Read(ref _listed);
+        }
+    }
+
     /// <summary>Whether a recovery or a full restore is under way, during which even a whole listing may lack subscribers.</summary>
     public bool IsRecovering => regions.Recovery is not null || regions.Restore is { Cause: RecoveryCause.Restored };
+
+    /// <summary>How old the start of a round may be for its result to count as current, in ticks of a timestamp.</summary>
+    /// <remarks>A large index is in use until the next round has ended, so the limit includes the time of two rounds.</remarks>
+    public long MaximumAge
+    {
+        get
+        {
+            var view = _view;
+            var age = view.Count <= Few ? TimeSpan.Zero : SpareAge + (2 * TimeSpan.FromTicks(Math.Min(view.Duration.Ticks, LongestCountedRound.Ticks)));
+            return (long)(age.TotalSeconds * time.TimestampFrequency);
+        }
+    }
 
     /// <summary>Starts a refresh round, unless one is running or has started since the given time.</summary>
     /// <param name="since">A timestamp.</param>
@@ -42,6 +73,7 @@ internal sealed class SubscriberIndex(
             if (_round.IsCompleted && !(_began >= since))
             {
                 _began = time.GetTimestamp();
+                Interlocked.Exchange(ref _listed, 0);
                 _round = RunAsync(_began.Value);
             }
         }
@@ -83,9 +115,14 @@ internal sealed class SubscriberIndex(
                 if (free < 0)
                     break;
                 _view = former with { Parts = [.. parts, rest] };
+                Interlocked.Add(ref _listed, listed.Count);
             }
 
-            _view = new IndexView(parts, unread == 0 && free >= 0 ? began : null) { Unread = free >= 0 ? unread : null };
+            _view = new IndexView(parts, unread == 0 && free >= 0 ? began : null)
+            {
+                Unread = free >= 0 ? unread : null,
+                Duration = time.GetElapsedTime(began),
+            };
         }
         catch (Exception exception) when (exception is UnavailableException || (exception is OperationCanceledException && _stopping.IsCancellationRequested))
         {
@@ -151,6 +188,9 @@ internal sealed record IndexView(IReadOnlyList<ArraySegment<IndexEntry>> Parts, 
 {
     /// <summary>How many subscribers the last round could not read; <see langword="null"/> if its listing was incomplete, or none has finished.</summary>
     public int? Unread { get; init; }
+
+    /// <summary>How long the last finished round took.</summary>
+    public TimeSpan Duration { get; init; }
 
     /// <summary>The number of entries.</summary>
     public long Count => Parts.Sum(part => (long)part.Count);

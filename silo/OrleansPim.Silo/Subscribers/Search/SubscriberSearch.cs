@@ -10,14 +10,11 @@ namespace OrleansPim.Silo.Subscribers.Search;
 /// <remarks>Thread-safe. The index only supplies candidates. The details of each result come from the subscriber's grain.</remarks>
 internal sealed class SubscriberSearch(SubscriberIndex index, ProfileSource profiles, PimClient client, SubscriberRound round, TimeProvider time)
 {
-    /// <summary>Up to this many subscribers, a search is complete only if it covers all changes acknowledged before it started.</summary>
-    public const int Few = 20_000;
-
-    /// <summary>With more subscribers a refresh takes too long, so a complete search may use an index of up to this age.</summary>
-    public static readonly TimeSpan MaximumAge = TimeSpan.FromMinutes(1);
-
     /// <summary>How long a search waits for the index, and for each subscriber.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    /// <inheritdoc cref="SubscriberIndex.Progress"/>
+    public IndexProgress Progress => new(index.Progress);
 
     /// <summary>Searches.</summary>
     /// <param name="text">The search text.</param>
@@ -49,7 +46,7 @@ internal sealed class SubscriberSearch(SubscriberIndex index, ProfileSource prof
     private async Task<(IndexView View, bool IsComplete)> FollowAsync(CancellationToken cancellationToken)
     {
         var asked = time.GetTimestamp();
-        var age = index.View.Count <= Few ? 0 : (long)(MaximumAge.TotalSeconds * time.TimestampFrequency);
+        var age = index.MaximumAge;
 
         // The next refresh starts while the index is still fresh enough, so that frequent searches do not wait.
         index.Begin(asked - (age / 3));

@@ -33,6 +33,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "DELETE /admin/subscribers/{id}: support",
         "GET /admin/mass-deletions: support",
         "GET /admin/search: support",
+        "GET /admin/search/progress: support",
         "GET /admin/subscribers/{id}/restore: support",
         "GET /admin/subscribers/{id}/verification: support",
         "GET /admin/subscribers/{id}: support",

@@ -26,6 +26,15 @@ public sealed class SharedCensusTests
         Assert.Equal((counts, blobs == Large), (_counts, _cluster.Stores[0].Peek(BlobCatalog.Census) is not null));
     }
 
+    [Theory, InlineData(0, 10_000), InlineData(-5, 10_000), InlineData(1, 10_000), InlineData(1_000, 150), InlineData(1e9, 5)]
+    public void A_quickly_growing_deployment_is_counted_sooner(double newPerSecond, int seconds)
+    {
+        var report = new CensusReport(default, Seconds: 1, Subscribers: 300_000, Quota: 100, NearQuota: 0, LargestBytes: 1);
+        var result = new CensusResult(report, Large, new Dictionary<string, long>()) { NewSubscribersPerSecond = newPerSecond };
+
+        Assert.Equal(TimeSpan.FromSeconds(seconds), CensusTaker.GapAfter(result, arePaidFor: false));
+    }
+
     [Fact]
     public async Task The_claim_of_a_silo_that_never_finishes_is_taken_over()
     {

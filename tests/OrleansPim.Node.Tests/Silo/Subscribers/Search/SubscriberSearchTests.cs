@@ -11,6 +11,7 @@ using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Subscribers;
+using OrleansPim.Silo.Subscribers.Accounts;
 using OrleansPim.Silo.Subscribers.Search;
 using OrleansPim.Stores.Faults;
 using OrleansPim.Tests.Cli;
@@ -103,6 +104,35 @@ public sealed class SubscriberSearchTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Later_pages_of_many_suspensions_use_the_round_of_the_first()
+    {
+        var index = NewLargeIndex();
+        var list = ActivatorUtilities.CreateInstance<SuspensionList>(_node.Node.Services, index);
+        await list.ReadAsync(after: null, Stop);
+        var round = index.View.WholeAt;
+
+        await list.ReadAsync(after: "a", Stop);
+        Assert.Equal(round, index.View.WholeAt);
+
+        await list.ReadAsync(after: null, Stop);
+        Assert.True(index.View.WholeAt > round);
+    }
+
+    [Fact]
+    public async Task Large_index_stays_current_for_two_rounds_and_a_minute()
+    {
+        var index = NewLargeIndex();
+
+        await index.FollowAsync(Service<TimeProvider>().GetTimestamp(), Stop);
+
+        var age = Service<TimeProvider>().GetElapsedTime(0, index.MaximumAge);
+        Assert.True(index.View.Duration > TimeSpan.Zero);
+        Assert.Equal(60 + (2 * index.View.Duration.TotalSeconds), age.TotalSeconds, tolerance: 1e-5);
+        Assert.Null(index.Progress);
+        Assert.Equal(0, Service<SubscriberIndex>().MaximumAge);
+    }
+
+    [Fact]
     public async Task Command_shows_who_was_found_and_tells_a_script_that_there_is_nobody()
     {
         var found = await CommandLine.RunAsync(_node, "subscriber", "find", "Mueller,", "Nora");
@@ -117,6 +147,11 @@ public sealed class SubscriberSearchTests : IAsyncLifetime
 
     private T Service<T>()
         where T : notnull => _node.Node.Services.GetRequiredService<T>();
+
+    private SubscriberIndex NewLargeIndex() => new(
+        Service<SubscriberListing>(), Service<RegionSet>(), Service<ProfileSource>(), Service<SubscriberRound>(), Service<TimeProvider>(),
+        Service<IHostApplicationLifetime>())
+    { Few = 0 };
 
     private SubscriberClient Subscriber(string id) => Service<PimClient>().Subscriber(SubscriberId.Parse(id));
 

@@ -1,0 +1,22 @@
+using System.Globalization;
+
+namespace OrleansPim.Client.Administration;
+
+/// <summary>Estimates the rest of some work from its pace so far.</summary>
+internal static class TimeLeft
+{
+    /// <summary>Returns a text such as "12,500 of about 1,000,000; about 5 min left", without the parts that are unknown.</summary>
+    /// <param name="done">The amount done.</param>
+    /// <param name="total">An estimate of the whole amount. It is ignored once the work has reached it.</param>
+    /// <param name="perSecond">The pace; 0 if it is unknown.</param>
+    public static string Describe(long done, long? total, double perSecond)
+    {
+        if (total is not { } whole || whole <= done)
+            return string.Create(CultureInfo.InvariantCulture, $"{done:N0}");
+        var share = string.Create(CultureInfo.InvariantCulture, $"{done:N0} of about {whole:N0}");
+        if (perSecond <= 0)
+            return share;
+        var seconds = Math.Min((whole - done) / perSecond, TimeSpan.FromDays(1_000).TotalSeconds);
+        return $"{share}; about {RestoreProgress.Describe(TimeSpan.FromSeconds(seconds))} left";
+    }
+}
