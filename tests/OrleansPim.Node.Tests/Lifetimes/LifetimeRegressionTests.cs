@@ -169,6 +169,21 @@ public sealed class LifetimeRegressionTests
         undelete ann
         """);
 
+    [Theory, InlineData("regions Lost Lost Lost"), InlineData("kill 1\nbackup\nregions Lost Lost Lost"), InlineData("prune\nregions Lost Lost Lost")]
+    public Task Contacts_of_others_survive_while_photos_lag(string disasters) => RunAsync($"""
+        node
+        join ann Mirror Token
+        join bob Listing
+        add ann Mirror 2
+        backup
+        days 40
+        backup
+        days 40
+        lag-photos
+        {disasters}
+        recover Syncing
+        """);
+
     private static async Task RunAsync(string script)
     {
         if (await Lifetime.RunAsync(Script.Parse(script)) is { } failure)

@@ -28,11 +28,13 @@ internal sealed class Survivors(IReadOnlyList<Fact> facts)
     public void NoteHealthy() => Array.Fill(_regions, null);
 
     /// <summary>Records a backup run without a problem.</summary>
-    public void NoteBackup(IEnumerable<string> packs)
+    /// <param name="packs">The vault's packs after it.</param>
+    /// <param name="except">The facts that it may have left to a later run.</param>
+    public void NoteBackup(IEnumerable<string> packs, params IReadOnlyCollection<Fact> except)
     {
         NotePacks(packs);
         if (!_hasUnnoticedDamage)
-            Vault = Capture();
+            Vault = new Holdings(facts.ToDictionary(fact => fact, fact => except.Contains(fact) ? Math.Min(fact.Floor, Vault.FloorOf(fact)) : fact.Floor));
     }
 
     public void NoteDamage(string pack)

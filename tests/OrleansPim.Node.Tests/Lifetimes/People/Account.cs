@@ -39,6 +39,9 @@ internal sealed class Account(string id, string password, List<Fact> allFacts)
     /// <summary>Whether the carrier has last said that the account is to be served.</summary>
     public bool IsInService => Existence.Wanted.Exists && !Suspension.Wanted.Exists;
 
+    /// <summary>All facts about the account.</summary>
+    public IReadOnlyCollection<Fact> Facts => _facts.Values;
+
     /// <summary>The facts about items, whose keys are paths.</summary>
     public IReadOnlyList<Fact> Items => [.. _facts.Values.Where(fact => fact.Key.StartsWith('/'))];
 

@@ -9,11 +9,13 @@ using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Rollouts;
 using OrleansPim.Silo.Rollouts.Observing;
 using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Vault;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Silo.Hosting.Doctor;
 using OrleansPim.Tests.Silo.Rollouts;
+using OrleansPim.Vault.Intake;
 
 namespace OrleansPim.Tests.Lifetimes.Service;
 
@@ -177,6 +179,21 @@ internal sealed class Deployment : IAsyncDisposable
     {
         var variables = _settings.Where(one => !Site.Settings.ContainsKey(one.Key)).Select(one => $"{one.Key}={one.Value}");
         return Site.RunAsync($"{string.Join(' ', variables)} {Connection} {line}");
+    }
+
+    /// <summary>Runs one backup whose time for photos is over after the first.</summary>
+    public async Task<VaultState> BackUpOnePhotoAsync()
+    {
+        var keeper = Find(Single, VaultProcess)!.Node.Services.GetRequiredService<VaultKeeper>();
+        keeper.InjectedPace = new PhotoPace(TimeSpan.Zero, TimeSpan.Zero);
+        try
+        {
+            return await keeper.RunAsScheduledAsync();
+        }
+        finally
+        {
+            keeper.InjectedPace = null;
+        }
     }
 
     /// <summary>Sends a request to a path below <c>/admin/</c>.</summary>

@@ -8,7 +8,7 @@ internal static class StepKinds
     public static IReadOnlyList<StepKind> All { get; } =
     [
         .. DeviceSteps.All, .. PortalSteps.All, .. ShareSteps.All, .. UndoSteps.All, .. CarrierSteps.All, .. TimeSteps.All, .. DisasterSteps.All,
-        .. OperatorSteps.All, .. PhotoAppSteps.All, .. NameSteps.All,
+        .. OperatorSteps.All, .. PhotoAppSteps.All, .. NameSteps.All, .. PhotoLagSteps.All,
     ];
 
     public static StepKind Find(string verb) => All.FirstOrDefault(kind => kind.Verb == verb) ?? throw new FormatException($"There is no step \"{verb}\".");

@@ -21,7 +21,7 @@ internal static class TimeSteps
         return result.ExitCode == 0;
     }
 
-    private static async Task BackUpAsync(Lifetime life, Step step)
+    public static async Task BackUpAsync(Lifetime life, Step step)
     {
         var isComplete = await RunAsync(life, $"pim vault run{life.Service.VaultOption}");
         if (isComplete && !life.Operator.HasIncident)
