@@ -93,7 +93,9 @@ internal sealed class SubscriberProgress(AdministrationClient client, CliEnviron
         if (!IsDue)
             return;
         var vault = await TryAsync(client.GetVaultAsync(cancellationToken)).ConfigureAwait(false);
-        await PrintAsync(vault?.Progress ?? "The backup is running.").ConfigureAwait(false);
+        var waiting = vault is null ? 0 : vault.WaitingForPhotos + vault.Unchecked;
+        var photos = waiting == 0 ? string.Empty : FormattableString.Invariant($" Subscribers whose photos remain: {waiting:N0}.");
+        await PrintAsync((vault?.Progress ?? "The backup is running.") + photos).ConfigureAwait(false);
     }
 
     private async Task ShowAsync(string label, long done, CancellationToken cancellationToken)

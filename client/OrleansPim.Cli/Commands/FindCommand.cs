@@ -14,6 +14,9 @@ internal static class FindCommand
     /// <summary>The most consecutive retries during which the node loads no further subscriber.</summary>
     private const int MaximumStalls = 10;
 
+    /// <summary>The most further updates of the node's index that are awaited. With an unreadable subscriber, none of them is complete.</summary>
+    private const int MaximumRestarts = 2;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     public static Command Create(CommandContext context)
@@ -44,16 +47,17 @@ internal static class FindCommand
         Func<Task<SearchResult>> find, SubscriberProgress progress, TimeProvider time, CancellationToken cancellationToken)
     {
         var result = await progress.FollowIndexAsync(find(), cancellationToken).ConfigureAwait(false);
-        var (mostSearched, mostRead) = (result.Searched, 0L);
+        var (mostSearched, lastRead, restarts) = (result.Searched, 0L, 0);
         for (var stalls = 0; !result.IsComplete && stalls < MaximumStalls;)
         {
             var read = await progress.ShowIndexAsync(cancellationToken).ConfigureAwait(false) ?? 0;
             await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
             result = await find().ConfigureAwait(false);
-            var hasAdvanced = result.Searched > mostSearched || read > mostRead;
+            restarts += read < lastRead ? 1 : 0;
+            var hasAdvanced = result.Searched > mostSearched || (read > lastRead && restarts <= MaximumRestarts);
             stalls = hasAdvanced ? 0 : stalls + 1;
             mostSearched = Math.Max(mostSearched, result.Searched);
-            mostRead = Math.Max(mostRead, read);
+            lastRead = read;
         }
 
         return result;

@@ -22,6 +22,9 @@ internal sealed class RestoreEstimate
     /// <summary>The bytes of a history for each segment or snapshot that its restore writes.</summary>
     private const double BytesPerWrite = 400_000;
 
+    /// <summary>Twice the ratio of a typical year's history to its base.</summary>
+    private const double MaximumHistoryPerBaseByte = 16;
+
     // What the last listing showed: the share of ids with a base, the bytes of those bases, the packs without a run, and the vault's size at that time.
     private (double Based, long BaseBytes, int Unsorted, VaultSize Size)? _observed;
 
@@ -50,10 +53,14 @@ internal sealed class RestoreEstimate
         var unsortedPieces = size.Pieces * Math.Min(1, unsorted / Math.Max(1.0, size.Packs));
         var sorting = (unsorted * SecondsPerSortedPack) + (unsortedPieces * SecondsPerSortedPiece);
         var histories = (size.Pieces * SecondsPerPiece) + (size.EntryBytes * SecondsPerEntryByte);
-        var replay = (baseBytes * SecondsPerBaseByte) + ((1 - based) * histories);
+
+        // A base's range also covers subscribers who were added or filled after it. The size of the bases shows how much history they can replace.
+        var replaceable = baseBytes * MaximumHistoryPerBaseByte / Math.Max(1, size.EntryBytes);
+        var replayed = 1 - Math.Min(based, replaceable);
+        var replay = (baseBytes * SecondsPerBaseByte) + (replayed * histories);
         return new RestoreWork(TimeSpan.FromSeconds(sorting), TimeSpan.FromSeconds(replay), size.Subscribers, based)
         {
-            HistoryWrites = size.EntryBytes / BytesPerWrite / Math.Max(1, size.Subscribers),
+            HistoryWrites = replayed * size.EntryBytes / BytesPerWrite / Math.Max(1, size.Subscribers),
         };
     }
 }
@@ -92,13 +99,13 @@ internal sealed record RestoreWork(TimeSpan EachProcess, TimeSpan Replay, int Su
     /// <summary>The time for starting a process.</summary>
     private static readonly TimeSpan Start = TimeSpan.FromSeconds(5);
 
-    /// <summary>The writes to each region for the history of an average subscriber without a base.</summary>
+    /// <summary>The writes to each region for the histories that no base replaces, averaged over all subscribers.</summary>
     public double HistoryWrites { get; init; }
 
     /// <summary>The duration: the longer of what the processes need and what the regions admit.</summary>
     public TimeSpan On(RestoreCapacity capacity)
     {
-        var writes = Subscribers * (HeadWrites + (BaseShare * BaseWrites) + ((1 - BaseShare) * HistoryWrites));
+        var writes = Subscribers * (HeadWrites + (BaseShare * BaseWrites) + HistoryWrites);
         var cpu = Replay.TotalSeconds + (writes * (capacity.IsCloud ? CloudWriteSeconds : EmbeddedWriteSeconds))
             + (WarmUpSeconds * Math.Min(Subscribers, capacity.Shards * WarmUpSubscribers));
         var computing = cpu / Math.Min(capacity.Cores, capacity.Shards * CoresPerProcess);

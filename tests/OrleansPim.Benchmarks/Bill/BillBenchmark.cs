@@ -41,7 +41,7 @@ internal static class BillBenchmark
             table.Print();
             extras.Print();
             AnsiConsole.WriteLine($"A round of restore tests takes {string.Join(", ", bills.Select(bill => $"{bill.DaysOfRestoreTestRound:N0}"))} days.");
-            AnsiConsole.WriteLine($"Silos and gateways take {string.Join(", ", bills.Select(bill => bill.Machines))} machines.");
+            AnsiConsole.WriteLine($"Machines, and with the additions: {string.Join("; ", bills.Select(bill => $"{bill.Machines}, {bill.AllMachines}"))}.");
             AddTotals(totals, $"**{placement.Name}**", bills, inputs.Workload);
             AddLines(totals, bills, bill => bill.Additions.Select(line => line with { Basis = string.Empty }).ToList());
             rows.Add(table);

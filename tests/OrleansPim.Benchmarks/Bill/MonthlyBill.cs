@@ -100,24 +100,34 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
     [
         Invitations, Shares, Photos, PhotoTraffic,
         new("both with old photos in the cold tier", Assumed, Photos.Dollars + PhotoTraffic.Dollars + ColdTierDifference),
-        new("**everything**", Computed, Everything),
-        new("**everything, with the cold tier**", Computed, Everything + ColdTierDifference),
+        FurtherMachines,
+        new("**everything**", Assumed, Everything),
+        new("**everything, with the cold tier**", Assumed, Everything + ColdTierDifference),
     ];
 
-    /// <summary>The machines for silos and gateways: enough for the peak while one is down.</summary>
-    public int Machines
+    /// <summary>The machines for silos and gateways, without the additions.</summary>
+    public int Machines => MachinesFor(RequestSeconds);
+
+    /// <summary>The same with photos, shared calendars and invitations. A shared calendar adds a request to a poll, and an invitation two changes.</summary>
+    public int AllMachines
     {
         get
         {
-            var requests = (_workload.PollsPerDay * _deployment.CpuSecondsPerPoll) + (_workload.ChangesPerDay * _deployment.CpuSecondsPerChange);
             var photos = _workload.PhotoBytes / _workload.AgeInDays / Gigabyte * _deployment.CpuSecondsPerPhotoGigabyte;
-            var cores = _deployment.PeakFactor * subscribers * (requests + photos) / TimeSpan.SecondsPerDay;
-            return Math.Max(_deployment.Machines, (int)Math.Ceiling(cores / _deployment.UsableCoresPerMachine) + 1);
+            var shares = _workload.PollsPerDay * _workload.SharedCalendars * _deployment.CpuSecondsPerPoll / RequestsPerPoll;
+            var invitations = 2 * _workload.InvitationsPerDay * _deployment.CpuSecondsPerChange;
+            return MachinesFor(RequestSeconds + photos + shares + invitations);
         }
     }
 
+    // The seconds of CPU for a subscriber's polls and changes of one day.
+    private double RequestSeconds => (_workload.PollsPerDay * _deployment.CpuSecondsPerPoll) + (_workload.ChangesPerDay * _deployment.CpuSecondsPerChange);
+
+    private BillLine FurtherMachines =>
+        new("further machines for all these", Assumed, (AllMachines - Machines) * (_prices.Machine + IdleProcesses(2)));
+
     private double Everything =>
-        Dollars + Invitations.Dollars + Shares.Dollars + Photos.Dollars + PhotoTraffic.Dollars + MonthlyExtras.Sum(line => line.Dollars);
+        Dollars + new[] { Invitations, Shares, Photos, PhotoTraffic, FurtherMachines }.Concat(MonthlyExtras).Sum(line => line.Dollars);
 
     // What an invitation adds to its change: the delivery, and for the guest one more backup with the message, and a poll that finds a change.
     private BillLine Invitations
@@ -256,6 +266,15 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
         Reads: (Regions * blobs) + (vaultBytes / PhotoChunk), Writes: Regions * blobs, RemoteBytes: (Regions - 1) * bytes, WrittenBytes: Regions * bytes)
         * subscribers;
 
+    // Enough for the peak while one machine is down.
+    private int MachinesFor(double dailySeconds)
+    {
+        var cores = _deployment.PeakFactor * subscribers * dailySeconds / TimeSpan.SecondsPerDay;
+        return Math.Max(_deployment.Machines, (int)Math.Ceiling(cores / _deployment.UsableCoresPerMachine) + 1);
+    }
+
+    private double IdleProcesses(int count) => Price(measured.IdleSecond * TimeSpan.FromDays(Days).TotalSeconds * count);
+
     private double VaultStorage(double bytes) => bytes / Gigabyte * _providers[0].GigabyteMonth;
 
     private Usage Listing(double blobs, int pageLength) => new(
@@ -320,7 +339,7 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
     // Each gateway and the vault process count as a whole idle node, which is an upper bound.
     private BillLine[] Fixed() =>
     [
-        new("idle processes", Measured, Price(measured.IdleSecond * TimeSpan.FromDays(Days).TotalSeconds * ((2 * Machines) + 1))),
+        new("idle processes", Measured, IdleProcesses((2 * Machines) + 1)),
         new("storage", Measured, Storage(subscribers * ((Regions * measured.Bytes) + measured.VaultBytes))),
         new("machines and monitoring", Assumed, (Machines * _prices.Machine) + _prices.VaultMachine + _prices.LoadBalancerAndMonitoring),
     ];

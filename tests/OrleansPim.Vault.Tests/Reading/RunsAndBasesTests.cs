@@ -193,7 +193,7 @@ public sealed class RunsAndBasesTests : IDisposable
     {
         await _aged.LiveAsync(days: 10);
         var (estimate, view) = (new RestoreEstimate(), await VaultView.ReadAsync(_aged.Vault.Store, _aged.Vault.Store, ScratchSpace.In(), based: null, Stop));
-        var size = new VaultSize(Packs: 105_000, Subscribers: 1_000_000, Pieces: 2_190_000_000, EntryBytes: 2_000_000_000_000);
+        var size = new VaultSize(Packs: 105_000, Subscribers: 1_000_000, Pieces: 2_190_000_000, EntryBytes: 1_000);
         estimate.Observe(view, added: 0, size);
         var cached = estimate.Of(size)!;
         foreach (var folder in (string[])[RunManifest.Folder, BaseCatalog.Folder])
@@ -221,6 +221,20 @@ public sealed class RunsAndBasesTests : IDisposable
 
         Assert.InRange(work.On(new RestoreCapacity(Shards: 1, Cores: 2, IsCloud: false)).TotalSeconds, 1_145 / 2, 1_145 * 2);
         Assert.InRange(work.BaseShare, 0, 0.001);
+    });
+
+    [Fact]
+    public Task The_estimate_of_a_restore_counts_an_import_into_ranges_that_have_a_base() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync(days: 10);
+        await using var view = await VaultView.ReadAsync(_aged.Vault.Store, _aged.Vault.Store, ScratchSpace.In(), based: null, Stop);
+        var (estimate, imported) = (new RestoreEstimate(), new VaultSize(Packs: 100, Subscribers: 1_000_000, Pieces: 2_000_000, EntryBytes: 1_000_000_000_000));
+        estimate.Observe(view, added: 0, new VaultSize(Packs: 5, Subscribers: 3, Pieces: 15, EntryBytes: 15_000));
+        var beforeTest = estimate.Of(imported)!;
+
+        estimate.Observe(view, added: 0, imported);
+
+        Assert.InRange(estimate.Of(imported)!.Replay / beforeTest.Replay, 0.99, 1.01);
     });
 
     [Fact]

@@ -31,7 +31,7 @@ internal sealed class RangeComparison(RegionSet regions, RepairContext context, 
         var state = progress.State;
         var stamp = StampOf(state, region);
         var compared = state.Comparison.Where(range => ResultOf(range, region)?.Stamp == stamp).ToList();
-        var elapsed = compared.Select(range => progress.AgeOf(ResultOf(range, region))).DefaultIfEmpty().Max();
+        var elapsed = compared.Select(range => progress.AgeOf(ResultOf(range, region))).Where(age => age < TimeSpan.MaxValue).DefaultIfEmpty().Max();
         return (compared.Sum(range => Math.Clamp(range.Blobs, 0, int.MaxValue)), elapsed);
     }
 
