@@ -36,14 +36,15 @@ internal sealed class SubscriberProgress(AdministrationClient client, CliEnviron
     }
 
     /// <summary>Reads the ids of all subscribers, page by page.</summary>
-    public IAsyncEnumerable<SubscriberList> ListAsync(CancellationToken cancellationToken) => WalkAsync(
-        after => client.ListSubscribersAsync(after, SubscriberList.MaximumLimit, cancellationToken),
+    public IAsyncEnumerable<SubscriberList> ListAsync(int pageLength, CancellationToken cancellationToken) => WalkAsync(
+        after => client.ListSubscribersAsync(after, pageLength, cancellationToken),
         page => (page.Subscribers.Count, page.After),
         cancellationToken);
 
     /// <summary>Returns the ids of all subscribers.</summary>
     public async Task<IReadOnlyList<string>> ListAllAsync(CancellationToken cancellationToken) =>
-        await ListAsync(cancellationToken).SelectMany(page => page.Subscribers).ToListAsync(cancellationToken).ConfigureAwait(false);
+        await ListAsync(SubscriberList.MaximumLimit, cancellationToken).SelectMany(page => page.Subscribers).ToListAsync(cancellationToken)
+            .ConfigureAwait(false);
 
     /// <summary>Waits for a call during which the node updates its index of the subscribers.</summary>
     public Task<T> FollowIndexAsync<T>(Task<T> call, CancellationToken cancellationToken) => FollowAsync(call, ShowIndexAsync, cancellationToken);

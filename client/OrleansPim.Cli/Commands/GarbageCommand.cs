@@ -72,7 +72,7 @@ internal static class GarbageCommand
         var kinds = new SortedDictionary<string, GarbageKind>(StringComparer.Ordinal);
         var subscribers = 0L;
         var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
-        await foreach (var (ids, _) in progress.ListAsync(cancellationToken))
+        await foreach (var (ids, _) in progress.ListAsync(SubscriberList.DefaultLimit, cancellationToken))
         {
             var reports = new GarbageReport[ids.Count];
             await Parallel.ForAsync(0, ids.Count, options, async (index, stop) => reports[index] = await client.FindGarbageAsync(ids[index], stop));

@@ -110,12 +110,13 @@ internal sealed class SubscriberIndex(
                 (BlobKey? after) => listing.ReadAsync(after, IRegionStore.MaximumPageSize, _stopping), page => page.After))
             {
                 (var listed, rest) = Compare(keys, pages, rest);
-                unread += await ReadAsync([.. listed.Where(one => one.Entry?.IsCurrent(one.Stamps) != true)]);
+                var changed = listed.FindAll(one => one.Entry?.IsCurrent(one.Stamps) != true);
+                Interlocked.Add(ref _listed, listed.Count - changed.Count);
+                unread += await ReadAsync(changed);
                 parts.Add(listed.Select(one => one.Entry!.Value).TakeWhile(entry => (free -= entry.Memory) >= 0).ToArray());
                 if (free < 0)
                     break;
                 _view = former with { Parts = [.. parts, rest] };
-                Interlocked.Add(ref _listed, listed.Count);
             }
 
             _view = new IndexView(parts, unread == 0 && free >= 0 ? began : null)
@@ -172,6 +173,7 @@ internal sealed class SubscriberIndex(
     private async Task<IndexEntry?> ReadEntryAsync(string id, CancellationToken cancellationToken)
     {
         var copy = await profiles.ReadAsync(id, cancellationToken);
+        Interlocked.Increment(ref _listed);
         return IndexEntry.Of(id, copy?.Profile, copy?.IsEmailConfirmed, copy is { IsSuspended: true });
     }
 
