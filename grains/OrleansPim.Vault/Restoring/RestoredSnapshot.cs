@@ -1,6 +1,5 @@
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
-using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Vault.Restoring;
