@@ -32,13 +32,15 @@ internal sealed record PhonesOptions
     public static PhonesOptions? Parse(string[] arguments) =>
         arguments.Chunk(2).Aggregate((PhonesOptions?)new PhonesOptions(), (options, pair) => pair is [var name, var value] ? options?.With(name, value) : null);
 
+    private static bool IsPart(string name) => name == "cold-polls" || AllParts.Contains(name);
+
     private PhonesOptions? With(string name, string value)
     {
         var number = int.TryParse(value, CultureInfo.InvariantCulture, out var parsed) ? parsed : -1;
         return (name, number) switch
         {
             ("--beside", _) => this with { Beside = value },
-            ("--only", _) when value.Split(',') is var parts && parts.All(part => part == "cold-polls" || AllParts.Contains(part)) => this with { Parts = parts },
+            ("--only", _) when value.Split(',') is var parts && parts.All(IsPart) => this with { Parts = parts },
             ("--subscribers", >= 8) => this with { Subscribers = number },
             ("--seconds", > 0) => this with { Duration = TimeSpan.FromSeconds(number) },
             ("--step-seconds", > 0) => this with { Step = TimeSpan.FromSeconds(number) },
