@@ -5,7 +5,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Feeds;
-using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Rfc6578Sync;
 
@@ -47,7 +46,7 @@ internal sealed class SyncTokenCodec(IOptions<GatewayOptions> options)
     // Reaching this sequence would take a million changes a day for years, so an unverified token with a higher one is garbled.
     private const long MaximumSequence = 1L << 32;
 
-    private readonly PooledHmac _hmac = new(Convert.FromBase64String(options.Value.SyncTokenKey));
+    private readonly byte[] _key = Convert.FromBase64String(options.Value.SyncTokenKey);
 
     // After a declared total loss the key proves nothing, so the grain gets no fingerprint of it.
     private readonly long _fingerprint = options.Value.AfterTotalLoss
@@ -134,7 +133,7 @@ internal sealed class SyncTokenCodec(IOptions<GatewayOptions> options)
         // No part can contain a line feed, so different scopes never produce the same bytes.
         var scope = Encoding.UTF8.GetBytes($"{subscriber.Value}\n{(int)collection.Kind}\n{collection.Name}\n");
         Span<byte> hash = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        _hmac.Compute([.. scope, .. signed], hash);
+        HMACSHA256.HashData(_key, [.. scope, .. signed], hash);
         hash[..signature.Length].CopyTo(signature);
     }
 }
