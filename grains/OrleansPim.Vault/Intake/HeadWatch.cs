@@ -1,17 +1,19 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
-using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Vault.Intake;
 
 /// <summary>Lists the regions to find the ledgers that have changed since their last backup.</summary>
 /// <remarks>
-/// An acknowledged head is on a quorum Q of the N stores, so the listings of any N - Q + 1 stores together miss no change. Not thread-safe.
+/// An acknowledged head is on a quorum Q of the N stores, so the listings of any N - Q + 1 stores together miss no change. To save memory,
+/// only a 64-bit hash of each version is kept: one store hides a change with a probability of 2^-64, until the next one. Not thread-safe.
 /// </remarks>
 internal sealed class HeadWatch
 {
-    private readonly Dictionary<RegionName, Dictionary<string, BlobVersion>> _taken = [];
+    private readonly Dictionary<RegionName, Dictionary<string, ulong>> _taken = [];
 
     // The changed ledgers whose backup has not finished. A run that fails halfway leaves the vault ahead of _taken, the head versions of the last finished
     // backup. So these ledgers count as changed even if a rollback restores those versions.
@@ -23,7 +25,7 @@ internal sealed class HeadWatch
     public async Task<IReadOnlyList<HeadChange>> FindAsync(LedgerSettings settings, CancellationToken cancellationToken)
     {
         var voting = settings.Regions.Regions.Where(region => region.Standing.HasVote).ToList();
-        var (changes, failures) = (new Dictionary<string, List<KeyValuePair<RegionName, BlobVersion>>>(StringComparer.Ordinal), new List<string>());
+        var (changes, failures) = (new Dictionary<string, List<KeyValuePair<RegionName, ulong>>>(StringComparer.Ordinal), new List<string>());
 
         // The regions are listed one at a time. A commit needs only a quorum, and so never waits for a listing.
         foreach (var region in voting)
@@ -57,7 +59,7 @@ internal sealed class HeadWatch
         foreach (var (region, version) in change.Versions)
         {
             if (!_taken.TryGetValue(region, out var heads))
-                _taken.Add(region, heads = new Dictionary<string, BlobVersion>(StringComparer.Ordinal));
+                _taken.Add(region, heads = new Dictionary<string, ulong>(StringComparer.Ordinal));
             heads[change.Ledger.Value] = version;
         }
     }
@@ -71,7 +73,7 @@ internal sealed class HeadWatch
 
     // Each page is handled at once. A list of all heads would reach an old heap generation, whose collection delays commits.
     private async Task FindAsync(
-        LedgerSettings settings, Region region, Dictionary<string, List<KeyValuePair<RegionName, BlobVersion>>> changes, CancellationToken cancellationToken)
+        LedgerSettings settings, Region region, Dictionary<string, List<KeyValuePair<RegionName, ulong>>> changes, CancellationToken cancellationToken)
     {
         var taken = _taken.GetValueOrDefault(region.Name)?.GetAlternateLookup<ReadOnlySpan<char>>();
         var open = _open.GetAlternateLookup<ReadOnlySpan<char>>();
@@ -84,12 +86,13 @@ internal sealed class HeadWatch
                 // A stray blob must not stop the backup of the ledgers.
                 if (!LedgerId.IsValid(ledger))
                     continue;
-                if (taken is { } known && known.TryGetValue(ledger, out var version) && version == head.Version && !open.Contains(ledger))
+                var version = XxHash3.HashToUInt64(MemoryMarshal.AsBytes(head.Version.Token.AsSpan()));
+                if (taken is { } known && known.TryGetValue(ledger, out var last) && last == version && !open.Contains(ledger))
                     continue;
                 var id = ledger.ToString();
                 if (!changes.TryGetValue(id, out var versions))
                     changes.Add(id, versions = []);
-                versions.Add(new(region.Name, head.Version));
+                versions.Add(new(region.Name, version));
             }
         }
     }
@@ -97,5 +100,5 @@ internal sealed class HeadWatch
 
 /// <summary>A ledger whose head has changed since its last backup.</summary>
 /// <param name="Ledger">The ledger.</param>
-/// <param name="Versions">The head's version in each region that responded.</param>
-internal sealed record HeadChange(LedgerId Ledger, IReadOnlyList<KeyValuePair<RegionName, BlobVersion>> Versions);
+/// <param name="Versions">The hash of the head's version in each region that responded.</param>
+internal sealed record HeadChange(LedgerId Ledger, IReadOnlyList<KeyValuePair<RegionName, ulong>> Versions);

@@ -212,8 +212,10 @@ internal sealed class KeyRing(IVaultStore store, IReadOnlySet<string>? without =
     private void Set(string subscriber, IReadOnlyList<string> secrets)
     {
         var left = _ended.Count == 0 ? secrets : [.. secrets.Where(secret => !_ended.Contains(new SubscriberKey(secret).Id))];
+
+        // An array takes a third of the memory of a list that a sheet was parsed into.
         if (left.Count > 0)
-            _keys[subscriber] = left;
+            _keys[subscriber] = left.ToArray();
         else
             _keys.TryRemove(subscriber, out _);
     }
