@@ -23,10 +23,15 @@ internal sealed class RestoreEstimate
     private const double BytesPerWrite = 400_000;
 
     /// <summary>Twice the ratio of a typical year's history to its base.</summary>
-    private const double MaximumHistoryPerBaseByte = 16;
+    private const double YearlyHistoryPerBaseByte = 16;
+
+    private static readonly TimeSpan Year = TimeSpan.FromDays(365);
 
     // What the last listing showed: the share of ids with a base, the bytes of those bases, the packs without a run, and the vault's size at that time.
     private (double Based, long BaseBytes, int Unsorted, VaultSize Size)? _observed;
+
+    // The vault's age at its newest pack, but at least 1: a new vault also gets the history that the regions have.
+    private double _years = 1;
 
     /// <summary>Records which bases and runs the vault has.</summary>
     /// <param name="view">The vault's files.</param>
@@ -39,6 +44,8 @@ internal sealed class RestoreEstimate
         var oldest = view.Bases.OldestIn(IdRange.All);
         var unsorted = added + view.Listing.Days.Where(day => !(day.End < oldest) && !view.Runs.CandidatesOf(day).Any()).Sum(day => day.Count);
         _observed = (based, bases.DistinctBy(file => file.Name).Sum(file => file.Length), unsorted, size);
+        if (view.Listing.Days is [.., var newest])
+            _years = Math.Max(1, (newest.End - view.Identity.CreatedAt) / Year);
     }
 
     /// <summary>The work of a restore of a vault that may have grown since the last <see cref="Observe"/>; <see langword="null"/> before the first.</summary>
@@ -55,7 +62,7 @@ internal sealed class RestoreEstimate
         var histories = (size.Pieces * SecondsPerPiece) + (size.EntryBytes * SecondsPerEntryByte);
 
         // A base's range also covers subscribers who were added or filled after it. The size of the bases shows how much history they can replace.
-        var replaceable = baseBytes * MaximumHistoryPerBaseByte / Math.Max(1, size.EntryBytes);
+        var replaceable = baseBytes * YearlyHistoryPerBaseByte * _years / Math.Max(1, size.EntryBytes);
         var replayed = 1 - Math.Min(based, replaceable);
         var replay = (baseBytes * SecondsPerBaseByte) + (replayed * histories);
         return new RestoreWork(TimeSpan.FromSeconds(sorting), TimeSpan.FromSeconds(replay), size.Subscribers, based)

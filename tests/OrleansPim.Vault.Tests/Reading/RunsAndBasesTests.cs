@@ -208,6 +208,30 @@ public sealed class RunsAndBasesTests : IDisposable
         Assert.Equal((1, 0), (cached.BaseShare, bare.BaseShare));
     });
 
+    [Fact]
+    public Task The_estimate_of_a_restore_replays_no_old_history_behind_the_bases() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync(days: 10);
+        var afterOneYear = await EstimateAsync(years: 1);
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(5 * 365));
+        await _aged.PassAsync(days: 1);
+
+        var afterFiveYears = await EstimateAsync(years: 5);
+
+        Assert.InRange(afterFiveYears / afterOneYear, 0.5, 2);
+
+        // A typical year of history has eight times the bytes of its base.
+        async Task<TimeSpan> EstimateAsync(int years)
+        {
+            await using var view = await VaultView.ReadAsync(_aged.Vault.Store, _aged.Vault.Store, ScratchSpace.In(), based: null, Stop);
+            var baseBytes = view.Bases.Newest.Files.DistinctBy(file => file.Name).Sum(file => file.Length);
+            var size = new VaultSize(Packs: 5, Subscribers: 3, Pieces: 15, EntryBytes: 8 * years * baseBytes);
+            var estimate = new RestoreEstimate();
+            estimate.Observe(view, added: 0, size);
+            return estimate.Of(size)!.Replay;
+        }
+    });
+
     /// <summary>A million accounts without items were restored in 1,145 s, by one process on two cores.</summary>
     [Fact]
     public Task The_estimate_of_a_restore_follows_an_import_before_the_next_restore_test() => GrainScheduler.RunAsync(async () =>
