@@ -37,6 +37,16 @@ public sealed class RunTipsTests : IDisposable
     });
 
     [Fact]
+    public Task Ten_times_the_packs_on_a_past_day_add_at_most_half_to_the_reads_of_a_start() => GrainScheduler.RunAsync(async () =>
+    {
+        var few = await CountReadsOfStartAsync(packs: 20);
+        var many = await CountReadsOfStartAsync(packs: 200);
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"Reads of a start: {few} and {many}.");
+        Assert.InRange(many, few, few * 3 / 2);
+    });
+
+    [Fact]
     public Task The_footers_of_long_packs_are_read_together() => GrainScheduler.RunAsync(async () =>
     {
         const int Packs = 40;
@@ -65,6 +75,24 @@ public sealed class RunTipsTests : IDisposable
         Assert.Equal((Packs, 32), (read.Packs.Count, most));
         Assert.Equal(Packs, store.Reads.Count(name => name.StartsWith(PackName.Folder, StringComparison.Ordinal)));
     });
+
+    private static async Task<int> CountReadsOfStartAsync(int packs)
+    {
+        using var aged = new AgedVault();
+        await aged.Cluster.DriveAsync(aged.Ann.World.ProvisionAsync());
+        for (var pack = 0; pack < packs; pack++)
+        {
+            await aged.Ann.ChangeAsync($"friend{pack}");
+            await aged.Kept.RunAsync();
+        }
+
+        aged.Cluster.Time.Advance(TimeSpan.FromDays(2));
+        await aged.MergeAsync();
+        var store = new WatchedVault(aged.Vault.Store);
+        await using var writer = await VaultWriter.OpenAsync(aged.Ann.World.Ledger.Settings, store, VaultSample.Deployment, Stop);
+        Assert.Equal(packs, writer.Index.Packs.Count);
+        return store.Reads.Count;
+    }
 
     private static IEnumerable<string> Describe(VaultIndex index) =>
         index.Tips.Subscribers.Values.Select(tip => JsonSerializer.Serialize(tip.Save(), VaultJson.Options)).Order(StringComparer.Ordinal);
