@@ -15,9 +15,18 @@ internal sealed class BusyPhones(SmallAccounts accounts, string folder, double r
     private long _lastNumber = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
     private long _served;
     private long _failed;
+    private long _changes;
+
+    /// <summary>The changes a second, and as many polls.</summary>
+    public double Rate { get; set; } = rate;
 
     /// <summary>The polls and changes so far that have succeeded, and that have failed.</summary>
     public (long Served, long Failed) Counts => (Interlocked.Read(ref _served), Interlocked.Read(ref _failed));
+
+    /// <summary>The changes that this process has had acknowledged.</summary>
+    public long Changes => Interlocked.Read(ref _changes);
+
+    private TimeSpan Period => TimeSpan.FromSeconds(Lanes / Rate);
 
     /// <summary>Whether a failure is one that a phone answers with a later attempt.</summary>
     public static bool IsFailedRequest(Exception failure) => failure is HttpRequestException or PhoneException or IOException
@@ -47,15 +56,16 @@ internal sealed class BusyPhones(SmallAccounts accounts, string folder, double r
 
     private async Task RunAsync(int lane)
     {
-        var period = TimeSpan.FromSeconds(Lanes / rate);
         try
         {
-            await Task.Delay(period * lane / Lanes, TimeProvider.System, _stop.Token);
-            using var timer = new PeriodicTimer(period, TimeProvider.System);
+            await Task.Delay(Period * lane / Lanes, TimeProvider.System, _stop.Token);
+            using var timer = new PeriodicTimer(Period, TimeProvider.System);
             do
             {
                 await CountAsync(() => accounts.PollAsync(SampleItems.Below(accounts.Count), CancellationToken.None));
                 await CountAsync(ChangeAsync);
+                if (timer.Period != Period)
+                    timer.Period = Period;
             }
             while (await timer.WaitForNextTickAsync(_stop.Token));
         }
@@ -72,6 +82,7 @@ internal sealed class BusyPhones(SmallAccounts accounts, string folder, double r
         var line = FormattableString.Invariant($"{account} {number} {TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()}");
         lock (_gate)
             File.AppendAllLines(_file, [line]);
+        Interlocked.Increment(ref _changes);
     }
 
     private async Task CountAsync(Func<Task> request)

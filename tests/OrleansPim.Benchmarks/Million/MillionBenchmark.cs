@@ -39,17 +39,27 @@ internal static class MillionBenchmark
             return 2;
         }
 
-        AnsiConsole.MarkupLineInterpolated(
-            $"[bold]million[/]: {options.Accounts:N0} small and {options.Realistic:N0} realistic accounts, {options.Rate:0} changes and polls a second");
+        AnsiConsole.MarkupLineInterpolated($"[bold]million[/]: {options.Accounts:N0} small and {options.Realistic:N0} realistic accounts");
         await using var node = new MillionNode(folder, options);
-        await node.StartAsync(cancellationToken);
         await using var steps = new MillionSteps(node, folder, options, cancellationToken);
-        foreach (var (name, runAsync) in steps.All.Skip(progress.Steps.Count))
+        var finished = steps.All.Take(progress.Steps.Count).Select(step => step.Name);
+        if (!finished.SequenceEqual(progress.Steps.Select(step => step.Name)))
+        {
+            AnsiConsole.WriteLine($"{folder} has a run of a version with other steps. Pass another folder.");
+            return 2;
+        }
+
+        await node.StartAsync(cancellationToken);
+        var remaining = steps.All.Skip(progress.Steps.Count).ToList();
+        var isResumed = progress.Steps.Count > 0;
+        if (isResumed && remaining is [{ IncludesStart: false }, ..])
+            await steps.SettleAsync();
+        foreach (var (name, runAsync) in remaining)
         {
             if (progress.Steps.Count > 0)
                 steps.Phones.Start();
             var figures = await MeasureAsync(name, runAsync, node, steps.Phones);
-            AnsiConsole.WriteLine($"  {name}: {figures.Seconds:N0} s");
+            AnsiConsole.WriteLine($"  {name}: {figures.Seconds:N0} s, {figures.PeakBytes >> 20:N0} MiB. {figures.Remark}");
             progress.Steps.Add(figures);
             await File.WriteAllTextAsync(file, JsonSerializer.Serialize(progress), cancellationToken);
         }
@@ -71,8 +81,9 @@ internal static class MillionBenchmark
     private static void Print(IEnumerable<StepFigures> steps)
     {
         var table = new Table().AddColumns("step", "seconds", "node CPU s", "peak MiB", "phones served", "failed", "remark");
-        foreach (var step in steps)
+        foreach (var row in steps.GroupBy(step => step.Name))
         {
+            var step = row.Aggregate((sum, next) => sum.Add(next));
             table.AddRow(
                 step.Name, $"{step.Seconds:N0}", $"{step.ProcessorSeconds:N0}", $"{step.PeakBytes >> 20:N0}", $"{step.Served:N0}", $"{step.Failed:N0}",
                 Markup.Escape(step.Remark));
@@ -83,5 +94,15 @@ internal static class MillionBenchmark
 
     private sealed record Progress(int Accounts, int Realistic, List<StepFigures> Steps);
 
-    private sealed record StepFigures(string Name, double Seconds, double ProcessorSeconds, long PeakBytes, long Served, long Failed, string Remark);
+    private sealed record StepFigures(string Name, double Seconds, double ProcessorSeconds, long PeakBytes, long Served, long Failed, string Remark)
+    {
+        public StepFigures Add(StepFigures next) => next with
+        {
+            Seconds = Seconds + next.Seconds,
+            ProcessorSeconds = ProcessorSeconds + next.ProcessorSeconds,
+            PeakBytes = Math.Max(PeakBytes, next.PeakBytes),
+            Served = Served + next.Served,
+            Failed = Failed + next.Failed,
+        };
+    }
 }

@@ -1,4 +1,7 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using OrleansPim.Benchmarks.Nodes;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Clustering.Hosting;
 
@@ -14,6 +17,7 @@ internal sealed class MillionNode : IAsyncDisposable
     private readonly int[] _ports = [FreePort.Take(), FreePort.Take(), FreePort.Take(), FreePort.Take()];
     private readonly HttpClient _operators;
     private MeasuredProcess? _process;
+    private IHost? _client;
     private TimeSpan _endedTime;
     private long _endedPeak;
 
@@ -50,11 +54,19 @@ internal sealed class MillionNode : IAsyncDisposable
         await _process.WaitUntilReadyAsync(_operators.BaseAddress!, cancellationToken);
     }
 
+    /// <summary>Returns a client of the grains, which lasts as long as the node's process.</summary>
+    public async Task<PimClient> ConnectAsync(CancellationToken cancellationToken)
+    {
+        _client ??= await BenchmarkNode.ConnectAsync(_ports[3], cancellationToken);
+        return _client.Services.GetRequiredService<PimClient>();
+    }
+
     /// <summary>Ends the node without a warning.</summary>
     public async Task KillAsync()
     {
         if (_process is not { } process)
             return;
+        await DisconnectAsync();
         if (!process.HasExited)
             (_endedTime, _endedPeak) = (ProcessorTime, PeakBytes);
         _process = null;
@@ -89,6 +101,13 @@ internal sealed class MillionNode : IAsyncDisposable
         await KillAsync();
         Gateway.Dispose();
         _operators.Dispose();
+    }
+
+    private async Task DisconnectAsync()
+    {
+        using var client = _client;
+        _client = null;
+        await (client?.StopAsync(CancellationToken.None) ?? Task.CompletedTask);
     }
 
     private MeasuredProcess Start(string role) => MeasuredProcess.Start(

@@ -8,6 +8,9 @@ internal sealed record MillionOptions
     public const string Usage =
         "million [--accounts 1000000] [--realistic 300] [--interval-seconds 300] [--heap-mebibytes 3584] [--keep FOLDER] [--node FOLDER]";
 
+    /// <summary>The changes a second, and as many polls, in all other steps. It is the same at each size, so that the times of two sizes compare.</summary>
+    public const double SteadyRate = 5;
+
     /// <summary>The accounts with five contacts each.</summary>
     public int Accounts { get; init; } = 1_000_000;
 
@@ -26,8 +29,8 @@ internal sealed record MillionOptions
     /// <summary>The folder of another build's <c>OrleansPim.Silo.dll</c>; <see langword="null"/> for this build.</summary>
     public string? Node { get; init; }
 
-    /// <summary>The changes a second, and as many polls: 70 for a million accounts, and at least 5.</summary>
-    public double Rate => Math.Max(5, 70e-6 * Accounts);
+    /// <summary>The changes a second, and as many polls, while the backup's lag is measured: 70 for a million accounts.</summary>
+    public double FullRate => Math.Max(SteadyRate, 70e-6 * Accounts);
 
     /// <returns><see langword="null"/> if the arguments are wrong.</returns>
     public static MillionOptions? Parse(string[] arguments)

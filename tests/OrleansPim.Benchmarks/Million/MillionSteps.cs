@@ -1,12 +1,13 @@
 using System.Text.Json;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
 
 namespace OrleansPim.Benchmarks.Million;
 
-/// <summary>The steps of <see cref="MillionBenchmark"/>. Each returns a remark for the table.</summary>
+/// <summary>The steps of <see cref="MillionBenchmark"/>.</summary>
 internal sealed class MillionSteps(MillionNode node, string folder, MillionOptions options, CancellationToken stop) : IAsyncDisposable
 {
-    private const int Connections = 32, Attempts = 60;
+    private const int ParallelRequests = 192, Attempts = 60, AccountsPerImport = 10_000;
 
     private static readonly TimeProvider Time = TimeProvider.System;
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -15,21 +16,27 @@ internal sealed class MillionSteps(MillionNode node, string folder, MillionOptio
     private readonly RealisticAccounts _realistic = new(node, folder, options.Realistic);
     private readonly string _lossFile = Path.Combine(folder, "loss.json");
 
-    public BusyPhones Phones => field ??= new BusyPhones(_small, folder, options.Rate);
+    public BusyPhones Phones => field ??= new BusyPhones(_small, folder, MillionOptions.SteadyRate);
 
-    /// <summary>The steps in order. Phones are busy from the second to the last but one.</summary>
-    public IReadOnlyList<(string Name, Func<Task<string>> RunAsync)> All =>
+    /// <summary>The steps in order. The import has many, so that it resumes near its end. Phones are busy from the second to the last but one.</summary>
+    public IReadOnlyList<MillionStep> All =>
     [
-        ("add the accounts", () => QuietlyAsync(_small.AddAsync(stop))),
-        ("import five contacts each", () => QuietlyAsync(ForEachAccountAsync(account => _small.ImportAsync(account, stop)))),
-        ("fill the realistic accounts", () => QuietlyAsync(_realistic.FillAsync(stop))),
-        ("finish the backup", BackUpAsync),
-        ("serve for two backup intervals", MeasureLagAsync),
-        ("delete a region, until it is rebuilt", DeleteRegionAsync),
-        ("kill the node, until it is healthy", KillAsync),
-        ("lose all regions, and restore", RestoreAsync),
-        ("compare every account", CompareAsync),
+        .. Enumerable.Range(0, options.Accounts).Chunk(AccountsPerImport).Select(ImportStep),
+        new("fill the realistic accounts", () => QuietlyAsync(_realistic.FillAsync(stop))),
+        new("finish the backup", BackUpAsync) { IncludesStart = true },
+        new("serve for two backup intervals", MeasureLagAsync),
+        new("delete a region, until it is rebuilt", DeleteRegionAsync),
+        new("kill the node, until it is healthy", KillAsync) { IncludesStart = true },
+        new("lose all regions, and restore", RestoreAsync),
+        new("compare every account", CompareAsync) { IncludesStart = true },
     ];
+
+    /// <summary>Waits for the work that follows a node's start: the comparison of the regions, and the first backup.</summary>
+    public async Task SettleAsync()
+    {
+        await WaitAsync(status => status.Healthy);
+        await BackUpAsync();
+    }
 
     public ValueTask DisposeAsync() => Phones.DisposeAsync();
 
@@ -39,19 +46,36 @@ internal sealed class MillionSteps(MillionNode node, string folder, MillionOptio
         return string.Empty;
     }
 
+    private MillionStep ImportStep(int[] accounts) => new("import accounts with five contacts each", async () =>
+    {
+        var client = await node.ConnectAsync(stop);
+        var first = _small.Count;
+        var passwords = new string[accounts[^1] + 1 - first];
+        await ForEachAsync(Enumerable.Range(first, passwords.Length), async account =>
+        {
+            passwords[account - first] = await _small.ImportAsync(client, account, stop);
+        });
+        await _small.RecordAsync(passwords, stop);
+        return $"{_small.Count:N0} accounts";
+    });
+
     private async Task<string> BackUpAsync()
     {
+        var requestedAt = Time.GetUtcNow();
         var vault = await node.Administration.RunVaultAsync(stop);
-        return vault is { Healthy: true, CompleteAt: not null }
+        return vault.Healthy && vault.CompleteAt >= requestedAt - Second
             ? $"{vault.Packs:N0} packs, {RoomReport.Describe(vault.Bytes)}"
             : throw new InvalidOperationException($"The backup is incomplete. {vault.Error}");
     }
 
     private async Task<string> MeasureLagAsync()
     {
+        Phones.Rate = options.FullRate;
+
         // The first run catches up with the changes that arrived during the previous step.
         await node.Administration.RunVaultAsync(stop);
         var (began, longest) = (Time.GetTimestamp(), 0.0);
+        var changesBefore = Phones.Changes;
         while (Time.GetElapsedTime(began) < 2 * options.Interval)
         {
             await Task.Delay(Second, Time, stop);
@@ -59,7 +83,11 @@ internal sealed class MillionSteps(MillionNode node, string folder, MillionOptio
             longest = Math.Max(longest, vault.SecondsBehind);
         }
 
-        return $"the backup was at most {longest:0} s behind";
+        Phones.Rate = MillionOptions.SteadyRate;
+        var rate = (Phones.Changes - changesBefore) / Time.GetElapsedTime(began).TotalSeconds;
+        if (rate == 0)
+            throw new InvalidOperationException("The node acknowledged no change.");
+        return $"at {rate:0} changes a second, the backup was at most {longest:0} s behind";
     }
 
     private async Task<string> DeleteRegionAsync()
@@ -77,13 +105,14 @@ internal sealed class MillionSteps(MillionNode node, string folder, MillionOptio
         node.ForgetPeak();
         await node.StartAsync(stop);
         var ready = Time.GetElapsedTime(began);
-        await WaitAsync(status => status.Healthy);
-        await BackUpAsync();
+        await SettleAsync();
         return $"ready after {ready.TotalSeconds:0} s; includes the first backup";
     }
 
     private async Task<string> RestoreAsync()
     {
+        // The previous run may have been long. The comparison excuses only the changes after the start of this one.
+        await BackUpAsync();
         var vault = await node.Administration.GetVaultAsync(stop);
         for (var attempt = 0; attempt < Attempts && vault.SecondsToRestore is null; attempt++)
         {
@@ -105,11 +134,12 @@ internal sealed class MillionSteps(MillionNode node, string folder, MillionOptio
         await Phones.StopAsync();
         var loss = JsonSerializer.Deserialize<Loss>(await File.ReadAllTextAsync(_lossFile, stop))!;
         var acknowledged = Phones.ReadAcknowledged();
+        var client = await node.ConnectAsync(stop);
         var (lost, unsaved) = (0, 0);
-        await ForEachAccountAsync(async account =>
+        await ForEachAsync(Enumerable.Range(0, options.Accounts), async account =>
         {
             var imported = Enumerable.Range(0, SmallAccounts.FirstContacts).Select(number => (long)number);
-            var missing = await _small.FindMissingAsync(account, imported.Concat(acknowledged[account].Select(change => change.Number)), stop);
+            var missing = await _small.FindMissingAsync(client, account, imported.Concat(acknowledged[account].Select(change => change.Number)), stop);
             var excused = acknowledged[account].Count(change => missing.Contains(change.Number) && loss.Covers(change.At));
             Interlocked.Add(ref unsaved, excused);
             Interlocked.Add(ref lost, missing.Count - excused);
@@ -117,13 +147,14 @@ internal sealed class MillionSteps(MillionNode node, string folder, MillionOptio
         var different = await _realistic.FindDifferentAsync(stop);
         if (lost + different.Count > 0)
             throw new InvalidOperationException($"{lost:N0} contacts are lost, and these realistic accounts differ: {string.Join(", ", different)}.");
-        return $"nothing is lost but {unsaved:N0} of {acknowledged.Sum(account => account.Count()):N0} changes, which came after the last backup";
+        var changes = acknowledged.Sum(account => account.Count());
+        return $"nothing is lost but {unsaved:N0} of {changes:N0} changes, from the {(loss.To - loss.From).TotalSeconds:0} s after the last backup began";
     }
 
-    private Task ForEachAccountAsync(Func<int, Task> request)
+    private Task ForEachAsync(IEnumerable<int> accounts, Func<int, Task> request)
     {
-        var parallel = new ParallelOptions { MaxDegreeOfParallelism = Connections, CancellationToken = stop };
-        return Parallel.ForAsync(0, options.Accounts, parallel, async (account, _) =>
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = ParallelRequests, CancellationToken = stop };
+        return Parallel.ForEachAsync(accounts, parallel, async (account, _) =>
         {
             for (var attempt = 1; ; attempt++)
             {
@@ -132,7 +163,7 @@ internal sealed class MillionSteps(MillionNode node, string folder, MillionOptio
                     await request(account);
                     return;
                 }
-                catch (Exception failure) when (attempt < Attempts && BusyPhones.IsFailedRequest(failure))
+                catch (Exception failure) when (attempt < Attempts && failure is UnavailableException or UnknownOutcomeException)
                 {
                     await Task.Delay(Second, Time, stop);
                 }
@@ -160,4 +191,13 @@ internal sealed class MillionSteps(MillionNode node, string folder, MillionOptio
     {
         public bool Covers(DateTimeOffset time) => time >= From && time <= To;
     }
+}
+
+/// <summary>One step of <see cref="MillionBenchmark"/>.</summary>
+/// <param name="Name">Its row in the table. The figures of steps with the same name are added.</param>
+/// <param name="RunAsync">Runs it, and returns a remark for the table.</param>
+internal sealed record MillionStep(string Name, Func<Task<string>> RunAsync)
+{
+    /// <summary>Whether its figures include the work that follows a node's start. Before other steps, a resumed run waits for the end of that work.</summary>
+    public bool IncludesStart { get; init; }
 }
