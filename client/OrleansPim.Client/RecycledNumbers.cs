@@ -22,7 +22,7 @@ internal static class RecycledNumbers
             return holder;
         var search = await SearchAsync(client, number, cancellationToken).ConfigureAwait(false);
         if (!record.IsComplete && search.Owner is not { DeletedAt: null })
-            throw Rebuilding();
+            throw Rebuilding(record);
         return search.Owner;
     }
 
@@ -80,7 +80,7 @@ internal static class RecycledNumbers
         if (!PhoneNumbers.IsValid(number))
             return [];
         var record = await client.FindNameAsync(AccountName.OfNumber(number), cancellationToken).ConfigureAwait(false);
-        return record is { IsComplete: false } ? throw Rebuilding() : [.. (record?.Accounts ?? []).Union([SubscriberId.Parse(number)])];
+        return record is { IsComplete: false } ? throw Rebuilding(record) : [.. (record?.Accounts ?? []).Union([SubscriberId.Parse(number)])];
     }
 
     /// <summary>Whether an earlier generation of an account, or another account that has had its number, is linked to an identity.</summary>
@@ -101,7 +101,11 @@ internal static class RecycledNumbers
         return false;
     }
 
-    private static UnavailableException Rebuilding() => new("The records of phone numbers are not yet rebuilt after a recovery. Try again later.");
+    private static UnavailableException Rebuilding(NameCandidates record)
+    {
+        var progress = record.Progress is null ? string.Empty : $" Accounts read: {record.Progress}.";
+        return new UnavailableException($"The records of phone numbers are not yet rebuilt after a recovery. Try again later.{progress}");
+    }
 
     // An account with a number of its own keeps its user name when that number is recycled.
     private static bool Has(SubscriberInfo account, SubscriberId name) =>

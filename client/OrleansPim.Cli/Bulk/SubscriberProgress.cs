@@ -14,6 +14,7 @@ internal sealed class SubscriberProgress(AdministrationClient client, CliEnviron
     private long _shownAt = environment.Time.GetTimestamp();
     private TimeSpan _gap = FirstGap;
     private (long At, long Done)? _first;
+    private (long At, long Waiting) _mostWaiting;
 
     private bool IsDue => environment.ShowsProgress && environment.Time.GetElapsedTime(_shownAt) >= _gap;
 
@@ -95,8 +96,17 @@ internal sealed class SubscriberProgress(AdministrationClient client, CliEnviron
             return;
         var vault = await TryAsync(client.GetVaultAsync(cancellationToken)).ConfigureAwait(false);
         var waiting = vault is null ? 0 : vault.WaitingForPhotos + vault.Unchecked;
-        var photos = waiting == 0 ? string.Empty : FormattableString.Invariant($" Subscribers whose photos remain: {waiting:N0}.");
+        var photos = waiting == 0 ? string.Empty : $" Subscribers whose photos are done: {DescribePhotos(waiting)}.";
         await PrintAsync((vault?.Progress ?? "The backup is running.") + photos).ConfigureAwait(false);
+    }
+
+    // The node reports only the remainder, so the progress counts from the largest one.
+    private string DescribePhotos(long waiting)
+    {
+        if (waiting > _mostWaiting.Waiting)
+            _mostWaiting = (environment.Time.GetTimestamp(), waiting);
+        var (since, most) = _mostWaiting;
+        return TimeLeft.Describe(most - waiting, most, environment.Time.GetElapsedTime(since));
     }
 
     private async Task ShowAsync(string label, long done, CancellationToken cancellationToken)

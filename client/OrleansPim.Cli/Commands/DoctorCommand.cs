@@ -16,12 +16,15 @@ internal static class DoctorCommand
         {
             locations.Data, locations.Vault, key, program,
         };
-        command.SetAction((parsed, cancellationToken) => NodeTask.RunAsync(
-            NodeProgramPath.Find(parsed.GetValue(program), context.Environment),
-            context.IsJson(parsed) ? ["--json"] : [],
-            [("Pim__Role", "doctor"), .. locations.FindSettingsOf(parsed), .. ReadKey(parsed)],
-            context.Environment,
-            cancellationToken));
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            var node = NodeProgramPath.Find(parsed.GetValue(program), context.Environment);
+            (string Name, string Value)[] settings = [("Pim__Role", "doctor"), .. locations.FindSettingsOf(parsed), .. ReadKey(parsed)];
+            if (context.Environment.ShowsProgress)
+                await context.Environment.Error.WriteLineAsync("Reading the regions, the data folder and the vault.").ConfigureAwait(false);
+            return await NodeTask.RunAsync(node, context.IsJson(parsed) ? ["--json"] : [], settings, context.Environment, cancellationToken)
+                .ConfigureAwait(false);
+        });
         return command;
 
         // The prompt must not become a part of the JSON.

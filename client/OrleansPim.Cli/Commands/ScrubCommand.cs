@@ -28,16 +28,13 @@ internal static class ScrubCommand
             ConnectionOptions.Timeout,
             async (client, parsed, printer, cancellationToken) =>
             {
+                var latest = await client.GetScrubAsync(cancellationToken).ConfigureAwait(false);
+                if (latest.IsRunning)
+                    return await FollowAsync(client, printer, latest, cancellationToken).ConfigureAwait(false);
                 var regions = await client.GetRegionsAsync(cancellationToken).ConfigureAwait(false);
                 await AnnounceAsync(regions.Room, context.Environment, mayAsk: !parsed.GetValue(yes), cancellationToken).ConfigureAwait(false);
                 var begun = await client.BeginScrubAsync(cancellationToken).ConfigureAwait(false);
-                return await Watch.UntilAsync(
-                    printer,
-                    begun,
-                    client.GetScrubAsync,
-                    static report => !report.IsRunning,
-                    static report => (report.Done, report.Total, $"{report.Stage}, {Rate(report)}"),
-                    cancellationToken).ConfigureAwait(false);
+                return await FollowAsync(client, printer, begun, cancellationToken).ConfigureAwait(false);
             },
             Print,
             static report => report.IsSound && report.Sick.All(region => DiagnosisText.IsWell(region.Diagnosis)) ? ExitCode.Ok : ExitCode.Failed);
@@ -60,6 +57,24 @@ internal static class ScrubCommand
         var answer = await environment.Input.ReadLineAsync(cancellationToken).ConfigureAwait(false);
         if (answer?.Trim().ToUpperInvariant() is not ("YES" or "Y"))
             throw new CliException(ExitCode.Usage, "The scrub was not started. Answer yes, or pass --yes.");
+    }
+
+    /// <summary>Returns the progress of a scrub, which passes each replica twice: first it compares them, and then it verifies them.</summary>
+    public static (long Done, long Total, string Text) Describe(ScrubReport report) => report.Stage is "waiting" or "comparing"
+        ? (report.Compared, 2 * report.Total, report.Stage)
+        : (report.Total + report.Done, 2 * report.Total, $"{report.Stage}, {Rate(report)}");
+
+    private static async Task<ScrubReport> FollowAsync(AdministrationClient client, Printer? printer, ScrubReport begun, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Watch.UntilAsync(printer, begun, client.GetScrubAsync, static report => !report.IsRunning, Describe, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            throw new CliException(ExitCode.Failed, "The scrub continues in the node. While it runs, pim scrub follows it; later, that starts another.");
+        }
     }
 
     private static void Print(Printer printer, ScrubReport report)

@@ -81,6 +81,12 @@ internal static class TrafficCommands
 
     private static void PrintSuspensions(Printer printer, IReadOnlyList<SuspensionEntry> suspensions)
     {
+        if (suspensions.Count == 0)
+        {
+            printer.Line("No device or subscriber is suspended.");
+            return;
+        }
+
         var table = new Table().Border(TableBorder.Rounded).AddColumns("Subscriber", "Device", "Since", "By");
         foreach (var one in suspensions)
             table.AddRow(new Text(one.Subscriber), new Text(one.Device ?? "(all)"), new Text($"{one.Since.UtcDateTime:u}"), new Text(one.By));

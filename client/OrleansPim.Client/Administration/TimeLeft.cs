@@ -16,7 +16,20 @@ internal static class TimeLeft
         var share = string.Create(CultureInfo.InvariantCulture, $"{done:N0} of about {whole:N0}");
         if (perSecond <= 0)
             return share;
-        var seconds = Math.Min((whole - done) / perSecond, TimeSpan.FromDays(1_000).TotalSeconds);
-        return $"{share}; about {RestoreProgress.Describe(TimeSpan.FromSeconds(seconds))} left";
+        return $"{share}; about {RestoreProgress.Describe(Of(whole - done, perSecond))} left";
     }
+
+    /// <summary>The same, for work that has taken some time so far.</summary>
+    public static string Describe(long done, long? total, TimeSpan elapsed) => Describe(done, total, PaceOf(done, elapsed));
+
+    /// <summary>Returns the time left; <see langword="null"/> if the total or the pace is unknown.</summary>
+    public static TimeSpan? Estimate(long done, long? total, TimeSpan elapsed)
+    {
+        var perSecond = PaceOf(done, elapsed);
+        return total > done && perSecond > 0 ? Of(total.Value - done, perSecond) : null;
+    }
+
+    private static double PaceOf(long done, TimeSpan elapsed) => elapsed > TimeSpan.Zero ? done / elapsed.TotalSeconds : 0;
+
+    private static TimeSpan Of(long rest, double perSecond) => TimeSpan.FromSeconds(Math.Min(rest / perSecond, TimeSpan.FromDays(1_000).TotalSeconds));
 }

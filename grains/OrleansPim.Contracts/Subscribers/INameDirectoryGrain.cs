@@ -16,4 +16,9 @@ internal interface INameDirectoryGrain : IGrainWithIntegerKey
 /// <param name="Accounts">The newest first. Only the first can have a number; the others are its former holders.</param>
 /// <param name="IsComplete">Whether the records reflect all accounts. Otherwise another account may have the name.</param>
 [GenerateSerializer, Immutable, Alias("pim.NameCandidates")]
-internal sealed record NameCandidates([property: Id(0)] IReadOnlyList<SubscriberId> Accounts, [property: Id(1)] bool IsComplete);
+internal sealed record NameCandidates([property: Id(0)] IReadOnlyList<SubscriberId> Accounts, [property: Id(1)] bool IsComplete)
+{
+    /// <summary>The accounts that a running rebuild has read, and its time left, for a message; otherwise <see langword="null"/>.</summary>
+    [Id(2)]
+    public string? Progress { get; init; }
+}

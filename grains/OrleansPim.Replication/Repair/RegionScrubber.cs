@@ -104,6 +104,7 @@ public sealed class RegionScrubber
                 _context.Time.GetElapsedTime(Interlocked.Read(ref _requestedAt), end))
             {
                 Incomplete = Losses?.Incomplete ?? 0,
+                Compared = _comparison.ReplicasReached,
             };
         }
     }

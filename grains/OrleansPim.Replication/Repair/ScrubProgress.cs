@@ -12,4 +12,7 @@ public sealed record ScrubProgress(ScrubStage Stage, long Done, long Total, long
 {
     /// <summary>Gets the number of ledgers that need a blob that no region has any more.</summary>
     public int Incomplete { get; init; }
+
+    /// <summary>Gets the number of blob replicas that the comparison has reached, while that is the stage.</summary>
+    internal long Compared { get; init; }
 }

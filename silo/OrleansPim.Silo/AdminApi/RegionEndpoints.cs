@@ -139,7 +139,7 @@ internal static class RegionEndpoints
     private static ScrubReport Report(ScrubProgress progress, RegionReporter reporter) => new(
         progress.Stage.ToString().ToLowerInvariant(),
         progress.Done,
-        Math.Max(progress.Total, progress.Done),
+        Math.Max(progress.Total, Math.Max(progress.Done, progress.Compared)),
         progress.Completed,
         progress.Damaged,
         progress.Failed,
@@ -147,5 +147,6 @@ internal static class RegionEndpoints
     {
         Sick = reporter.FindSick(),
         Incomplete = progress.Incomplete,
+        Compared = progress.Compared,
     };
 }

@@ -22,6 +22,15 @@ public sealed class PhotoVolumeTests
         Assert.Contains("This reads all 2 TiB", error.ToString(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("waiting", 0, 0, 0), InlineData("comparing", 40, 0, 40), InlineData("verifying", 0, 30, 130), InlineData("done", 0, 100, 200)]
+    public void The_bar_of_a_scrub_covers_the_comparison_and_the_verification(string stage, long compared, long verified, long expected)
+    {
+        var (done, total, _) = ScrubCommand.Describe(new ScrubReport(stage, verified, Total: 100, 0, 0, 0, Seconds: 1) { Compared = compared });
+
+        Assert.Equal((expected, 200), (done, total));
+    }
+
     [Fact]
     public void The_status_gives_the_lag_of_photos_and_that_of_all_other_subscribers()
     {

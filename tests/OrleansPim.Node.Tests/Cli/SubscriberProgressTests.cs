@@ -65,6 +65,28 @@ public sealed class SubscriberProgressTests : IDisposable
         Assert.Equal("The node is updating its list of subscribers: 40,000 of about 1,000,000.", Lines[0]);
     }
 
+    [Fact]
+    public async Task Backup_shows_the_time_left_for_photos()
+    {
+        var call = new TaskCompletionSource<int>();
+        var following = NewProgress().FollowBackupAsync(call.Task, Stop);
+
+        await Eventually.HoldsAsync("the progress is printed twice", () =>
+        {
+            _clock.Advance(TimeSpan.FromSeconds(1));
+            return Lines.Length > 1;
+        });
+        call.SetResult(7);
+        await following;
+
+        Assert.Equal("The backup is running. Subscribers whose photos are done: 0 of about 900.", Lines[0]);
+        Assert.Matches("are done: 100 of about 900; about .+ left.$", Lines[1]);
+    }
+
+    [Theory, InlineData(10, 40L, 5, 15.0), InlineData(0, 40L, 5, null), InlineData(10, null, 5, null), InlineData(40, 40L, 5, null)]
+    public void Time_left_needs_a_pace_and_a_total(long done, long? total, double elapsed, double? expected) =>
+        Assert.Equal(expected, TimeLeft.Estimate(done, total, TimeSpan.FromSeconds(elapsed))?.TotalSeconds);
+
     [Theory]
     [InlineData(10, null, 5, "10")]
     [InlineData(10, 10L, 5, "10")]
@@ -99,14 +121,27 @@ public sealed class SubscriberProgressTests : IDisposable
 
     private sealed class LargeNode : HttpMessageHandler
     {
+        private int _waitingForPhotos = 1_000;
+
         public bool Fails { get; set; }
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var room = new RoomReport([]) { Census = new CensusReport(default, 1, Subscribers: 1_000_000, 1, 0, 0) };
             var status = new RegionsReport(3, 2, 3, true, true, []) { Room = room };
-            var content = request.RequestUri!.AbsolutePath == "/admin/regions" ? JsonContent.Create(status) : JsonContent.Create(new IndexProgress(40_000));
+            var content = request.RequestUri!.AbsolutePath switch
+            {
+                "/admin/regions" => JsonContent.Create(status),
+                "/admin/vault" => JsonContent.Create(BackUpPhotos()),
+                _ => JsonContent.Create(new IndexProgress(40_000)),
+            };
             return Task.FromResult(new HttpResponseMessage(Fails ? HttpStatusCode.ServiceUnavailable : HttpStatusCode.OK) { Content = content });
+        }
+
+        private VaultReport BackUpPhotos()
+        {
+            _waitingForPhotos -= 100;
+            return new VaultReport("vault", null, 0, 1, 1, 9, Error: null, [], [], new Dictionary<string, string>()) { WaitingForPhotos = _waitingForPhotos };
         }
     }
 }

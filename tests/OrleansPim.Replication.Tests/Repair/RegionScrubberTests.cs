@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Listing;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit.Regions;
 
@@ -73,6 +74,36 @@ public sealed class RegionScrubberTests
         Assert.Equal((ScrubStage.Done, 1, 0), (scrubber.Progress.Stage, scrubber.Progress.Damaged, scrubber.Progress.Failed));
         Assert.Equal(1, cluster.Regions.Regions[1].Figures.Scrubbed[ScrubOutcome.Damaged]);
         Assert.All(cluster.Regions.Regions, region => Assert.NotNull(region.Figures.LastDeepScrub));
+    }
+
+    [Fact]
+    public async Task A_requested_comparison_reports_the_replicas_that_it_has_reached()
+    {
+        const int Blobs = 3 * KeyWalk.Length;
+        var (cluster, _, scrubber) = await FormAsync(seed: 45);
+        foreach (var store in cluster.Stores)
+        {
+            for (var number = 0; number < Blobs; number++)
+                await store.TryWriteAsync(new BlobKey($"stray/{number:d6}"), Content, null, Stop);
+        }
+
+        var reached = await cluster.DriveAsync(WatchAsync(scrubber.ScrubNowAsync(Stop)));
+
+        Assert.Contains(reached, replicas => replicas is > 0 and < 3 * Blobs);
+        Assert.Equal(0, scrubber.Progress.Compared);
+
+        async Task<HashSet<long>> WatchAsync(Task scrub)
+        {
+            var seen = new HashSet<long>();
+            while (!scrub.IsCompleted)
+            {
+                seen.Add(scrubber.Progress.Compared);
+                await Task.Delay(TimeSpan.FromMilliseconds(1), cluster.Time, Stop);
+            }
+
+            await scrub;
+            return seen;
+        }
     }
 
     [Fact]

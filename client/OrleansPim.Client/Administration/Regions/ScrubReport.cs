@@ -16,6 +16,9 @@ public sealed record ScrubReport(string Stage, long Done, long Total, long Compl
     /// <summary>Gets the number of subscribers with data that is missing from all regions.</summary>
     public int Incomplete { get; init; }
 
+    /// <summary>Gets the number of blob replicas that the comparison has reached, while the stage is <c>comparing</c>.</summary>
+    public long Compared { get; init; }
+
     /// <summary>Gets whether the scrub is still running.</summary>
     public bool IsRunning => Stage is "waiting" or "comparing" or "verifying";
 

@@ -8,14 +8,18 @@ using OrleansPim.Replication.Stores;
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
 /// <summary>Compares the key ranges that are due, one step at a time, and records the results in the shared progress.</summary>
-/// <remarks>One call at a time; <see cref="IsCompared"/>, <see cref="FindCompared"/> and <see cref="Blobs"/> may be used from any thread.</remarks>
+/// <remarks>One call at a time; <see cref="IsCompared"/>, <see cref="FindCompared"/> and the properties may be used from any thread.</remarks>
 internal sealed class RangeComparison(RegionSet regions, RepairContext context, SharedProgress progress, SupervisorOptions options)
 {
     private RegisterMemory? _memory;
     private HashSet<Region> _wereCompared = [];
+    private volatile Scrub? _whole;
 
     /// <summary>The number of blobs in the fullest region, as far as it has been compared.</summary>
     public long Blobs => progress.State.Comparison.Sum(range => Math.Clamp(range.Blobs, 0, int.MaxValue));
+
+    /// <summary>The replicas that a running <see cref="RunAsync"/> has reached; otherwise 0.</summary>
+    public long ReplicasReached => _whole?.Replicas ?? 0;
 
     /// <summary>Whether every range of a region was compared after its last outage or rebuild, and after the last crash of a silo.</summary>
     public bool IsCompared(Region region)
@@ -63,8 +67,19 @@ internal sealed class RangeComparison(RegionSet regions, RepairContext context, 
     }
 
     /// <summary>Compares everything and reads every register, whatever is due or claimed.</summary>
-    public Task<ComparisonStep> RunAsync(IReadOnlyList<Region> usable, CancellationToken cancellationToken) =>
-        CompareAsync(new Scrub(regions, usable, context), usable, cancellationToken);
+    public async Task<ComparisonStep> RunAsync(IReadOnlyList<Region> usable, CancellationToken cancellationToken)
+    {
+        var scrub = new Scrub(regions, usable, context);
+        _whole = scrub;
+        try
+        {
+            return await CompareAsync(scrub, usable, cancellationToken);
+        }
+        finally
+        {
+            _whole = null;
+        }
+    }
 
     /// <summary>Copies the results of all silos to this process's statistics.</summary>
     public void Publish()

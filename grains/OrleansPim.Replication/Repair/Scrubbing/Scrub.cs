@@ -26,6 +26,7 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
     private readonly LeftoverGarbage _leftovers = new(regions, context);
     private IReadOnlyDictionary<Region, BlobKey> _lastCopies = new Dictionary<Region, BlobKey>();
     private readonly Dictionary<Region, long> _held = voters.ToDictionary(region => region, _ => 0L);
+    private long _listed;
 
     /// <summary>The keys to compare. The default is all of them.</summary>
     public KeyRange Range { get; init; }
@@ -44,6 +45,9 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
 
     /// <summary>The highest number of blobs listed in any one store.</summary>
     public long Blobs => _held.Values.Max();
+
+    /// <summary>The replicas that have been listed so far, in all stores together. Any thread may read it.</summary>
+    public long Replicas => Interlocked.Read(ref _listed);
 
     /// <summary>How many registers were listed.</summary>
     public long Registers { get; private set; }
@@ -96,6 +100,7 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
         var held = stretch.KeysByRegion();
         foreach (var (region, keys) in held)
             _held[region] += keys.Count;
+        Interlocked.Exchange(ref _listed, _held.Values.Sum());
         return held;
     }
 

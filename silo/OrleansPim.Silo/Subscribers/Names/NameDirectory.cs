@@ -35,7 +35,7 @@ internal sealed partial class NameDirectory(
         try
         {
             var record = await _records.ReadAsync(name, cancellationToken);
-            return new NameCandidates(record.Accounts, isComplete);
+            return new NameCandidates(record.Accounts, isComplete) { Progress = rebuild.DescribeProgress() };
         }
         catch (ReplicationException exception)
         {

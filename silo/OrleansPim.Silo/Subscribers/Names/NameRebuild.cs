@@ -14,12 +14,13 @@ using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Monitoring.Capacity;
 
 namespace OrleansPim.Silo.Subscribers.Names;
 
 /// <summary>Writes the name records that the ledgers need, once after the upgrade and once after each recovery (rule N3).</summary>
 /// <remarks>It reads heads without their grains, so an account on hold does not stop it. It can run beside changes, and twice at once. Thread-safe.</remarks>
-internal sealed class NameRebuild(LedgerSettings settings, SubscriberListing listing, ILogger<NameRebuild> logger)
+internal sealed class NameRebuild(LedgerSettings settings, SubscriberListing listing, ILogger<NameRebuild> logger, CensusTaker? census = null)
 {
     private const int Parallelism = 32, PageSize = SubscriberList.MaximumLimit;
 
@@ -33,6 +34,11 @@ internal sealed class NameRebuild(LedgerSettings settings, SubscriberListing lis
     private static readonly RegisterName Progress = new(new BlobKey($"{BlobCatalog.NamePrefix}rebuild"));
 
     private readonly NameRecords _records = new(settings);
+    private volatile Walk? _walk;
+
+    /// <summary>Describes the progress of the running rebuild; <see langword="null"/> if none runs. A continued one overstates its time left.</summary>
+    public string? DescribeProgress() =>
+        _walk is { } walk ? TimeLeft.Describe(walk.Done, census?.Report?.Subscribers, settings.Time.GetElapsedTime(walk.StartedAt)) : null;
 
     /// <summary>Begins or continues the rebuild, unless it is finished.</summary>
     /// <param name="recovery">The latest recovery; empty if there has been none.</param>
@@ -49,15 +55,30 @@ internal sealed class NameRebuild(LedgerSettings settings, SubscriberListing lis
         if (skipped.Count > 0)
             await SaveAsync(start!, await RebuildAllAsync(skipped, cancellationToken));
         if (start != Done)
-        {
-            var pages = Paging.ReadAsync((string? after) => listing.QueryAsync(after ?? start, PageSize, cancellationToken), page => page.After);
-            await foreach (var page in pages)
-                await SaveAsync(page.After ?? Done, [.. skipped, .. await RebuildAllAsync(page.Subscribers, cancellationToken)]);
-        }
-
+            await WalkAsync();
         await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
         if (skipped.Count > 0)
             throw Unreadable(skipped);
+
+        async Task WalkAsync()
+        {
+            var walk = new Walk(settings.Time.GetTimestamp(), Done: 0);
+            var pages = Paging.ReadAsync((string? after) => listing.QueryAsync(after ?? start, PageSize, cancellationToken), page => page.After);
+            try
+            {
+                await foreach (var page in pages)
+                {
+                    _walk = walk;
+                    var unreadable = await RebuildAllAsync(page.Subscribers, cancellationToken);
+                    await SaveAsync(page.After ?? Done, [.. skipped, .. unreadable]);
+                    walk = walk with { Done = walk.Done + page.Subscribers.Count };
+                }
+            }
+            finally
+            {
+                _walk = null;
+            }
+        }
 
         async Task SaveAsync(string after, List<string> unreadable)
         {
@@ -141,4 +162,6 @@ internal sealed class NameRebuild(LedgerSettings settings, SubscriberListing lis
 
         return StateSummary.Read(head) ?? await new LedgerReplay<SubscriberState>(settings.NewBlobs(ledger), head, logger).RunAsync(cancellationToken);
     }
+
+    private sealed record Walk(long StartedAt, long Done);
 }

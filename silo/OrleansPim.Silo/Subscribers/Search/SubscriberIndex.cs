@@ -1,4 +1,5 @@
 using OrleansPim.Client;
+using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Replication.Ledger;
@@ -61,6 +62,19 @@ internal sealed class SubscriberIndex(
             var view = _view;
             var age = view.Count <= Few ? TimeSpan.Zero : SpareAge + (2 * TimeSpan.FromTicks(Math.Min(view.Duration.Ticks, LongestCountedRound.Ticks)));
             return (long)(age.TotalSeconds * time.TimestampFrequency);
+        }
+    }
+
+    /// <summary>Estimates the time until the index is complete; <see langword="null"/> if no round runs, or its pace or its success is unknown.</summary>
+    /// <param name="subscribers">About how many subscribers there are.</param>
+    public TimeSpan? EstimateTimeLeft(long? subscribers)
+    {
+        var hasLastRoundFailed = _view is { WholeAt: null, Duration.Ticks: > 0 };
+        lock (_gate)
+        {
+            if (hasLastRoundFailed || Progress is not { } read)
+                return null;
+            return TimeLeft.Estimate(read, subscribers, time.GetElapsedTime(_began!.Value));
         }
     }
 

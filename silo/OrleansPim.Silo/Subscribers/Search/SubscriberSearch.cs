@@ -3,18 +3,23 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Monitoring.Capacity;
 
 namespace OrleansPim.Silo.Subscribers.Search;
 
 /// <summary>Finds subscribers by id, name, phone number or e-mail address.</summary>
 /// <remarks>Thread-safe. The index only supplies candidates. The details of each result come from the subscriber's grain.</remarks>
-internal sealed class SubscriberSearch(SubscriberIndex index, ProfileSource profiles, PimClient client, SubscriberRound round, TimeProvider time)
+internal sealed class SubscriberSearch(
+    SubscriberIndex index, ProfileSource profiles, PimClient client, SubscriberRound round, TimeProvider time, CensusTaker? census = null)
 {
     /// <summary>How long a search waits for the index, and for each subscriber.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     /// <inheritdoc cref="SubscriberIndex.Progress"/>
     public IndexProgress Progress => new(index.Progress);
+
+    /// <summary>The time until the running update of the index ends; <see langword="null"/> if none runs, or the time is unknown.</summary>
+    public TimeSpan? TimeLeft => index.EstimateTimeLeft(census?.Report?.Subscribers);
 
     /// <summary>Searches.</summary>
     /// <param name="text">The search text.</param>

@@ -12,8 +12,10 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Subscribers;
 using OrleansPim.Silo.Subscribers.Accounts;
+using OrleansPim.Silo.Subscribers.Names;
 using OrleansPim.Silo.Subscribers.Search;
 using OrleansPim.Stores.Faults;
+using OrleansPim.TestKit;
 using OrleansPim.Tests.Cli;
 
 namespace OrleansPim.Tests.Silo.Subscribers.Search;
@@ -116,6 +118,28 @@ public sealed class SubscriberSearchTests : IAsyncLifetime
 
         await list.ReadAsync(after: null, Stop);
         Assert.True(index.View.WholeAt > round);
+    }
+
+    [Fact]
+    public async Task Empty_list_of_suspensions_says_so()
+    {
+        var listed = await CommandLine.RunAsync(_node, "suspension", "list");
+
+        Assert.Equal("No device or subscriber is suspended.", listed.Output.Trim());
+    }
+
+    [Fact]
+    public async Task Rebuild_of_the_names_reports_its_progress_while_it_runs()
+    {
+        foreach (var region in Service<ConfiguredRegions>().Breakable.Values)
+            await region.InjectAsync(new Fault(FaultKind.Latency, TimeSpan.FromMilliseconds(300)), Stop);
+        var rebuild = Service<NameRebuild>();
+
+        var running = rebuild.RunAsync(Guid.NewGuid(), Stop);
+        await Eventually.HoldsAsync("the rebuild reports its progress", () => rebuild.DescribeProgress() is not null);
+        await running;
+
+        Assert.Null(rebuild.DescribeProgress());
     }
 
     [Fact]
