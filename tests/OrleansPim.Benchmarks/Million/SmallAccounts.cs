@@ -3,7 +3,6 @@ using System.Text;
 using OrleansPim.Benchmarks.Scale;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
-using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
 using OrleansPim.Drills.Workload.Phones;
 
