@@ -64,7 +64,9 @@ internal static class ScrubCommand
         ? (report.Compared, 2 * report.Total, report.Stage)
         : (report.Total + report.Done, 2 * report.Total, $"{report.Stage}, {Rate(report)}");
 
-    private static async Task<ScrubReport> FollowAsync(AdministrationClient client, Printer? printer, ScrubReport begun, CancellationToken cancellationToken)
+    /// <summary>Waits for the end of a running scrub.</summary>
+    /// <exception cref="CliException">The wait was cancelled, which does not stop the scrub.</exception>
+    public static async Task<ScrubReport> FollowAsync(AdministrationClient client, Printer? printer, ScrubReport begun, CancellationToken cancellationToken)
     {
         try
         {

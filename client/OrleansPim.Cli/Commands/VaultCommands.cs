@@ -37,7 +37,8 @@ internal static class VaultCommands
     }
 
     /// <summary>Whether a run has backed up everything. It can, even if older files are damaged.</summary>
-    public static ExitCode JudgeRun(VaultReport report) => report is { Healthy: true, CompleteAt: not null } ? ExitCode.Ok : ExitCode.Failed;
+    public static ExitCode JudgeRun(VaultReport report) =>
+        report is { Healthy: true, CompleteAt: not null, Unexamined: 0 } ? ExitCode.Ok : ExitCode.Failed;
 
     /// <summary>Before its first complete run, a vault has no finding, but may still be empty.</summary>
     public static ExitCode JudgeStatus(VaultReport report) => report.CompleteAt is null ? ExitCode.Failed : FindingText.Judge(OlderReports.FindingsOf(report));
@@ -61,6 +62,8 @@ internal static class VaultCommands
                     : "The cause is below. After fixing it, run pim vault run"));
         if (report.Progress is not null)
             printer.Line(report.Progress);
+        if (VaultText.CatchUp(report) is { } catchUp)
+            printer.Line(catchUp);
         if (VaultText.Photos(report) is { } photos)
             printer.Line(photos);
         printer.Line(VaultText.Rehearsals(report));
@@ -75,7 +78,7 @@ internal static class VaultCommands
             printer.Line($"NOT UP TO DATE: {report.Error}");
         if (report.Orders is not null)
             printer.Line($"AUDIT LOG: {report.Orders} The vault's folder 'orders' may have the only copy of these entries.");
-        var repair = report.Unchecked > 0 ? "is being backed up again, and the backup lacks it until then" : "was backed up again";
+        var repair = report.Unchecked + report.Unexamined > 0 ? "is being backed up again, and the backup lacks it until then" : "was backed up again";
         foreach (var pack in report.Damaged)
             printer.Line($"DAMAGED: {pack} The data that the regions still hold {repair}.");
         foreach (var file in report.Unsealed)

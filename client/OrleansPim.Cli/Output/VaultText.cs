@@ -9,7 +9,7 @@ internal static class VaultText
     /// <summary>Summarizes the backup's lag, the last restore test and the estimated restore time in one line.</summary>
     public static string Summarize(VaultReport report) => report is { Gone: true, Error: { } gone }
         ? gone
-        : $"{Describe(report)} {Rehearsals(report)}{(report.SecondsToRestore is null ? string.Empty : $" {RestoreTime(report)}")}";
+        : string.Join(' ', FindSummary(report).OfType<string>());
 
     /// <summary>Describes whose photos lag, and the lag of everybody else; <see langword="null"/> if no photos lag.</summary>
     public static string? Photos(VaultReport report) => report is { WaitingForPhotos: 0, Unchecked: 0 }
@@ -18,6 +18,13 @@ internal static class VaultText
             CultureInfo.InvariantCulture,
             $"Subscribers whose changes wait for their own photos: {report.WaitingForPhotos:N0}; whose earlier photos are being checked: "
             + $"{report.Unchecked:N0}. All others are {Duration(Math.Max(0, report.SecondsBehind - report.SecondsOfPhotoDelay))} behind.");
+
+    /// <summary>Describes how many subscribers are still to be compared with the vault; <see langword="null"/> if none, or if the last run failed.</summary>
+    public static string? CatchUp(VaultReport report) => report is not { Error: null, Unexamined: > 0 }
+        ? null
+        : string.Create(
+            CultureInfo.InvariantCulture,
+            $"New changes are being backed up, but the lag falls only when {report.Unexamined:N0} more subscribers have been compared with the vault.");
 
     /// <summary>Describes the last restore test (rehearsal), and the period within which all subscribers were tested.</summary>
     public static string Rehearsals(VaultReport report) => report switch
@@ -57,10 +64,15 @@ internal static class VaultText
         _ => Say(seconds / 86400, "d"),
     };
 
+    private static string?[] FindSummary(VaultReport report) =>
+        [Describe(report), CatchUp(report), Rehearsals(report), report.SecondsToRestore is null ? null : RestoreTime(report)];
+
     private static string Describe(VaultReport report)
     {
         if (Photos(report) is { } photos)
             return $"The vault's photos are up to {Duration(report.SecondsBehind)} behind. {photos}";
+        if (report is { CompleteAt: null, Unexamined: > 0 })
+            return "No backup has completed since the node started.";
         return report.CompleteAt is null ? "The vault has not been updated since the node started." : $"The vault is {Duration(report.SecondsBehind)} behind.";
     }
 

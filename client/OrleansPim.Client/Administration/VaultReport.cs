@@ -37,6 +37,12 @@ public sealed record VaultReport(
     /// <summary>Gets the number of subscribers whose earlier photos are still to be checked, after a pruning or a loss of packs.</summary>
     public int Unchecked { get; init; }
 
+    /// <summary>
+    /// Gets the number of subscribers who are still to be compared with the vault, after a start, a pruning or the rebuild of a region. Until then
+    /// <see cref="SecondsBehind"/> grows, although new changes are backed up first.
+    /// </summary>
+    public int Unexamined { get; init; }
+
     /// <summary>Gets a sentence on the progress and the time left of a running backup, or <see langword="null"/>.</summary>
     public string? Progress { get; init; }
 

@@ -6,33 +6,40 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Vault.Intake;
 
-/// <summary>Lists the regions to find the ledgers that have changed since their last backup.</summary>
+/// <summary>Lists the regions to find the ledgers that may have changed since their last backup.</summary>
 /// <remarks>
 /// An acknowledged head is on a quorum Q of the N stores, so the listings of any N - Q + 1 stores together miss no change. To save memory,
 /// only a 64-bit hash of each version is kept: one store hides a change with a probability of 2^-64, until the next one. Not thread-safe.
 /// </remarks>
 internal sealed class HeadWatch
 {
-    private readonly Dictionary<RegionName, Dictionary<string, ulong>> _taken = [];
+    // The version that each region last listed for each head.
+    private readonly Dictionary<RegionName, Dictionary<string, ulong>> _seen = [];
 
-    // The changed ledgers whose backup has not finished. A run that fails halfway leaves the vault ahead of _taken, the head versions of the last finished
-    // backup. So these ledgers count as changed even if a rollback restores those versions.
-    private readonly HashSet<string> _open = new(StringComparer.Ordinal);
+    // The ledgers with a version that no finished backup has examined, and whether they are urgent. They stay here even if a rollback restores an older
+    // version, because a run that fails halfway may leave the vault ahead of it.
+    private readonly Dictionary<string, bool> _open = new(StringComparer.Ordinal);
+
+    // The stores whose last listing was complete. Only in these does a new version show a recent change.
+    private HashSet<(RegionName, StoreIncarnation)> _current = [];
 
     /// <summary>Lists all heads.</summary>
-    /// <returns>The changed heads, in no order. They count as changed until <see cref="Take"/>.</returns>
+    /// <returns>The changed heads, the last modified first if the stores tell. They count as changed until <see cref="Take"/>.</returns>
     /// <exception cref="QuorumUnavailableException">Too few regions could be listed.</exception>
     public async Task<IReadOnlyList<HeadChange>> FindAsync(LedgerSettings settings, CancellationToken cancellationToken)
     {
-        var voting = settings.Regions.Regions.Where(region => region.Standing.HasVote).ToList();
-        var (changes, failures) = (new Dictionary<string, List<KeyValuePair<RegionName, ulong>>>(StringComparer.Ordinal), new List<string>());
+        var modifiedAt = new Dictionary<string, long>(StringComparer.Ordinal);
+        var listed = new HashSet<(RegionName, StoreIncarnation)>();
+        var failures = new List<string>();
 
         // The regions are listed one at a time. A commit needs only a quorum, and so never waits for a listing.
-        foreach (var region in voting)
+        foreach (var region in settings.Regions.Regions.Where(region => region.Standing.HasVote).ToList())
         {
+            var store = (region.Name, region.Standing.Incarnation);
             try
             {
-                await FindAsync(settings, region, changes, cancellationToken);
+                await FindAsync(settings, region, _current.Contains(store), modifiedAt, cancellationToken);
+                listed.Add(store);
             }
             catch (QuorumUnavailableException exception)
             {
@@ -40,42 +47,43 @@ internal sealed class HeadWatch
             }
         }
 
-        var needed = settings.Regions.Quorum.Size;
-        if (voting.Count - failures.Count < needed)
+        var quorum = settings.Regions.Quorum;
+        if (listed.Count < quorum.Size)
         {
             throw new QuorumUnavailableException(
-                $"{voting.Count - failures.Count} of {settings.Regions.Quorum.Replicas} regions listed their ledgers; {needed} are needed. {string.Join(' ', failures)}");
+                $"{listed.Count} of {quorum.Replicas} regions listed their ledgers; {quorum.Size} are needed. {string.Join(' ', failures)}");
         }
 
-        _open.UnionWith(changes.Keys);
-        return [.. changes.Select(change => new HeadChange(new LedgerId(change.Key), change.Value))];
+        _current = listed;
+        foreach (var removed in _seen.Keys.Except(settings.Regions.Regions.Select(region => region.Name)).ToList())
+            _seen.Remove(removed);
+        return [.. modifiedAt.OrderByDescending(head => head.Value).Select(head => new HeadChange(new LedgerId(head.Key), _open[head.Key]))];
     }
 
-    /// <summary>Records that the vault contains this change.</summary>
-    public void Take(HeadChange change)
+    /// <summary>Records that the vault contains the ledger as it was at the last listing.</summary>
+    public void Take(LedgerId ledger)
     {
-        if (_open.Remove(change.Ledger.Value) && _open.Count == 0)
+        if (_open.Remove(ledger.Value) && _open.Count == 0)
             _open.TrimExcess();
-        foreach (var (region, version) in change.Versions)
-        {
-            if (!_taken.TryGetValue(region, out var heads))
-                _taken.Add(region, heads = new Dictionary<string, ulong>(StringComparer.Ordinal));
-            heads[change.Ledger.Value] = version;
-        }
     }
 
-    /// <summary>Marks a ledger as changed.</summary>
-    public void Forget(LedgerId ledger)
+    /// <summary>Marks a ledger as changed and urgent.</summary>
+    public void Expedite(LedgerId ledger) => _open[ledger.Value] = true;
+
+    /// <summary>Marks all ledgers as changed, without making them urgent.</summary>
+    public void ReopenAll()
     {
-        foreach (var heads in _taken.Values)
-            heads.Remove(ledger.Value);
+        foreach (var ledger in _seen.Values.SelectMany(heads => heads.Keys))
+            _open.TryAdd(ledger, false);
     }
 
     // Each page is handled at once. A list of all heads would reach an old heap generation, whose collection delays commits.
     private async Task FindAsync(
-        LedgerSettings settings, Region region, Dictionary<string, List<KeyValuePair<RegionName, ulong>>> changes, CancellationToken cancellationToken)
+        LedgerSettings settings, Region region, bool isCurrent, Dictionary<string, long> modifiedAt, CancellationToken cancellationToken)
     {
-        var taken = _taken.GetValueOrDefault(region.Name)?.GetAlternateLookup<ReadOnlySpan<char>>();
+        if (!_seen.TryGetValue(region.Name, out var seen))
+            _seen.Add(region.Name, seen = new Dictionary<string, ulong>(StringComparer.Ordinal));
+        var versions = seen.GetAlternateLookup<ReadOnlySpan<char>>();
         var open = _open.GetAlternateLookup<ReadOnlySpan<char>>();
         await foreach (var page in LedgerListing.ReadPagesAsync(settings, region, LedgerKeys.HeadPrefix, cancellationToken))
         {
@@ -87,18 +95,24 @@ internal sealed class HeadWatch
                 if (!LedgerId.IsValid(ledger))
                     continue;
                 var version = XxHash3.HashToUInt64(MemoryMarshal.AsBytes(head.Version.Token.AsSpan()));
-                if (taken is { } known && known.TryGetValue(ledger, out var last) && last == version && !open.Contains(ledger))
+                var isSame = versions.TryGetValue(ledger, out var seenId, out var last) && last == version;
+                var isOpen = open.TryGetValue(ledger, out var openId, out var isUrgent);
+                if (isSame && !isOpen)
                     continue;
-                var id = ledger.ToString();
-                if (!changes.TryGetValue(id, out var versions))
-                    changes.Add(id, versions = []);
-                versions.Add(new(region.Name, version));
+
+                // All tables share one string for each ledger.
+                var id = seenId ?? openId ?? ledger.ToString();
+                _open[id] = isUrgent || (isCurrent && !isSame);
+                seen[id] = version;
+                modifiedAt[id] = Math.Max(modifiedAt.GetValueOrDefault(id), head.ModifiedAt?.UtcTicks ?? 0);
             }
         }
     }
 }
 
-/// <summary>A ledger whose head has changed since its last backup.</summary>
+/// <summary>A ledger that may have changed since its last backup.</summary>
 /// <param name="Ledger">The ledger.</param>
-/// <param name="Versions">The hash of the head's version in each region that responded.</param>
-internal sealed record HeadChange(LedgerId Ledger, IReadOnlyList<KeyValuePair<RegionName, ulong>> Versions);
+/// <param name="IsUrgent">
+/// Whether it is known to need a backup. After a start, a pruning or a region's rebuild, all others must be examined too, but few of them have changed.
+/// </param>
+internal readonly record struct HeadChange(LedgerId Ledger, bool IsUrgent);

@@ -6,13 +6,11 @@ namespace OrleansPim.Vault.Intake;
 
 /// <summary>Decides which ledgers each run backs up, and in which order, so that nobody's contacts wait for another subscriber's photos.</summary>
 /// <remarks>
-/// A run has two phases, and writes its packs after each. The first backs up every changed ledger as far as its first new photo. The second works on the
-/// <see cref="PhotoBacklog"/> until its time is up. Not thread-safe.
+/// A run has three phases, and writes its packs after each. The two <see cref="ChangePhases"/> back up the changed ledgers as far as their first new photo.
+/// The third works on the <see cref="PhotoBacklog"/> until its time is up. Not thread-safe.
 /// </remarks>
 internal sealed class LedgerBackups(TimeProvider time)
 {
-    private const int Concurrency = 8;
-
     /// <summary>The chunks of a ledger's first turn in the backlog, which are enough for the photos of an ordinary day.</summary>
     private const int FirstTurnChunks = 64;
 
@@ -22,11 +20,11 @@ internal sealed class LedgerBackups(TimeProvider time)
     private readonly SortedSet<string> _forked = new(StringComparer.Ordinal);
     private readonly PendingContent _pending = new();
     private readonly PhotoBacklog _backlog = new();
+    private readonly HeadWatch _heads = new();
 
     // The subscribers for which a restore test found data missing. The value is true until a run has backed that data up again.
     private readonly Dictionary<LedgerId, bool> _missing = [];
-    private HeadWatch _heads = new();
-    private volatile RunProgress? _progress;
+    private volatile ChangePhases? _changes;
     private bool _checksAll;
     private DateTimeOffset _searchedAt = DateTimeOffset.MinValue;
 
@@ -36,43 +34,44 @@ internal sealed class LedgerBackups(TimeProvider time)
     /// <summary>The subscribers whose ledgers do not continue the vault's history.</summary>
     public IReadOnlySet<string> Forked => _forked;
 
-    /// <summary>The subscribers whose backup the last run did not finish: they were postponed, or wait for their photos.</summary>
+    /// <summary>The subscribers whose backup the last run did not finish: they were postponed or not reached, or wait for their photos.</summary>
     public IReadOnlySet<string> Unfinished { get; private set; } = new HashSet<string>();
 
-    /// <summary>The progress of the first phase; <see langword="null"/> at other times. Any thread may read it.</summary>
-    public RunProgress? Progress => _progress;
+    /// <summary>The progress of the first or second phase; <see langword="null"/> at other times. Any thread may read it.</summary>
+    public RunProgress? Progress => _changes?.Progress;
 
-    /// <summary>Makes the next run examine all ledgers, and check their earlier content too.</summary>
+    /// <summary>Makes the next runs examine all ledgers, and check their earlier content too.</summary>
     public void CheckAll()
     {
-        _heads = new HeadWatch();
+        _heads.ReopenAll();
         _checksAll = true;
     }
 
     /// <summary>Backs up the changed ledgers, and then the backlog.</summary>
     /// <param name="target">The regions, and the vault.</param>
     /// <param name="startedAt">The run's start.</param>
-    /// <param name="startPhotos">Starts the time for the backlog, and returns whether it is over.</param>
+    /// <param name="limits">The times for the second and third phase.</param>
     /// <param name="cancellationToken">Stops it; what was written stays.</param>
     /// <exception cref="QuorumUnavailableException">Too few regions answer to know what changed.</exception>
     /// <exception cref="Storage.VaultUnavailableException">The vault cannot be written; the next run retries all these ledgers.</exception>
-    public async Task<VaultRun> RunAsync(BackupTarget target, DateTimeOffset startedAt, Func<Func<bool>> startPhotos, CancellationToken cancellationToken)
+    public async Task<VaultRun> RunAsync(BackupTarget target, DateTimeOffset startedAt, RunLimits limits, CancellationToken cancellationToken)
     {
         var postponed = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var ledger in _pending.FindDue(target.Regions.Regions, startedAt))
-            _heads.Forget(ledger);
+            _heads.Expedite(ledger);
         var changes = await _heads.FindAsync(target.Regions, cancellationToken);
         AddDueChecks(changes);
-        await TakeChangesAsync(target, changes, postponed, cancellationToken);
-        var hasMore = await TakeBacklogAsync(target, startPhotos(), postponed, cancellationToken);
+        var unexamined = await TakeChangesAsync(target, changes, limits, postponed, cancellationToken);
+        var hasMorePhotos = await TakeBacklogAsync(target, limits.StartPhotos(), postponed, cancellationToken);
 
-        if (postponed.Count == 0)
+        if (postponed.Count == 0 && unexamined.Count == 0)
             _completeAt = startedAt;
         var waiting = _backlog.Waiting.ToList();
-        Unfinished = postponed.Keys.Concat(waiting).ToHashSet(StringComparer.Ordinal);
+        Unfinished = postponed.Keys.Concat(waiting).Concat(unexamined.Select(ledger => ledger.Value)).ToHashSet(StringComparer.Ordinal);
         return new VaultRun(startedAt, changes.Count, target.Sink.Written, postponed)
         {
-            HasMore = hasMore,
+            HasMore = hasMorePhotos || unexamined.Count > 0,
+            Unexamined = unexamined.Count,
             Waiting = waiting.Count,
             Unchecked = _backlog.Unchecked,
             CompleteAt = _backlog.FindCompleteAt(_completeAt),
@@ -109,19 +108,8 @@ internal sealed class LedgerBackups(TimeProvider time)
 
         // Once for each finding: data that the regions lack too stays missing.
         List<LedgerId> found = [.. missing.Where(ledger => differing.ContainsKey(ledger.Value) && _missing.TryAdd(ledger, true))];
-        found.ForEach(_heads.Forget);
+        found.ForEach(_heads.Expedite);
         return found.Count > 0;
-    }
-
-    private static Task ForEachAsync(IEnumerable<LedgerId> ledgers, Func<LedgerId, CancellationToken, ValueTask> takeAsync, CancellationToken cancellationToken)
-    {
-        var options = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = Concurrency,
-            CancellationToken = cancellationToken,
-            TaskScheduler = TaskScheduler.Current,
-        };
-        return Parallel.ForEachAsync(ledgers, options, takeAsync);
     }
 
     // From here on the backlog remembers the checks, whatever becomes of this run.
@@ -137,25 +125,22 @@ internal sealed class LedgerBackups(TimeProvider time)
         _pending.ClearDue();
     }
 
-    private async Task TakeChangesAsync(
-        BackupTarget target, IReadOnlyList<HeadChange> changes, SortedDictionary<string, string> postponed, CancellationToken cancellationToken)
+    // Runs the first two phases, and returns the ledgers that they did not reach.
+    private async Task<List<LedgerId>> TakeChangesAsync(
+        BackupTarget target, IReadOnlyList<HeadChange> changes, RunLimits limits, SortedDictionary<string, string> postponed,
+        CancellationToken cancellationToken)
     {
-        _progress = new RunProgress(time.GetTimestamp(), Done: 0, changes.Count);
+        _changes = new ChangePhases(target, _heads, postponed, time) { TakeAsync = TakeAsync, OnBackedUp = ledger => _forked.Remove(ledger.Value) };
         try
         {
-            await ForEachAsync(changes.Select(change => change.Ledger), TakeAsync, cancellationToken);
-            await target.Sink.FlushAsync(cancellationToken);
+            return await _changes.RunAsync(changes, limits.StartCatchUp, cancellationToken);
         }
         finally
         {
-            _progress = null;
+            _changes = null;
         }
 
-        // The changes count as backed up, or as part of the backlog, only now that their packs are written.
-        foreach (var change in changes.Where(change => !postponed.ContainsKey(change.Ledger.Value)))
-            _heads.Take(change);
-
-        async ValueTask TakeAsync(LedgerId ledger, CancellationToken stop)
+        async Task TakeAsync(LedgerId ledger, CancellationToken stop)
         {
             var intake = new LedgerIntake(target.Regions, target.Tips.Of(ledger), target.Sink) { DefersPhotos = true };
             var failure = await TryTakeAsync(intake, ledger, isThorough: false, stop);
@@ -163,7 +148,6 @@ internal sealed class LedgerBackups(TimeProvider time)
                 postponed.Add(ledger.Value, failure);
             else if (intake.IsCut)
                 _backlog.AddWaiting(ledger, _completeAt);
-            _progress = _progress! with { Done = _progress.Done + 1 };
         }
     }
 
@@ -188,8 +172,8 @@ internal sealed class LedgerBackups(TimeProvider time)
         var (first, further) = (FindDue(hadTurn: false), FindDue(hadTurn: true));
         var finished = new List<LedgerId>();
         await Task.WhenAll(
-            ForEachAsync(first, (ledger, stop) => TakeAsync(ledger, FirstTurnChunks, stop), cancellationToken),
-            ForEachAsync(further, (ledger, stop) => TakeAsync(ledger, int.MaxValue, stop), cancellationToken));
+            LedgerLoop.BackUpEachAsync(first, (ledger, stop) => TakeAsync(ledger, FirstTurnChunks, stop), cancellationToken),
+            LedgerLoop.BackUpEachAsync(further, (ledger, stop) => TakeAsync(ledger, int.MaxValue, stop), cancellationToken));
         await target.Sink.FlushAsync(cancellationToken);
         foreach (var ledger in finished)
         {
@@ -238,11 +222,10 @@ internal sealed class LedgerBackups(TimeProvider time)
     }
 }
 
-/// <summary>How many of the changed ledgers a run has examined.</summary>
-/// <param name="StartedAt">The timestamp at which it began with them.</param>
-/// <param name="Done">The number so far.</param>
-/// <param name="Total">The number of changed ledgers.</param>
-internal sealed record RunProgress(long StartedAt, int Done, int Total);
+/// <summary>The time limits of a run. Each function starts a time, and returns a function that tells whether it is over.</summary>
+/// <param name="StartCatchUp">The time for the changed ledgers that are not urgent.</param>
+/// <param name="StartPhotos">The time for the <see cref="PhotoBacklog"/>.</param>
+internal sealed record RunLimits(Func<Func<bool>> StartCatchUp, Func<Func<bool>> StartPhotos);
 
 /// <summary>What one backup reads and writes.</summary>
 /// <param name="Regions">What all ledgers share; only read.</param>

@@ -73,6 +73,17 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         return isContinued;
     }
 
+    /// <summary>Whether the head alone shows that the ledger continues the vault's history, and that <see cref="RunAsync"/> has nothing to add.</summary>
+    /// <exception cref="ReplicationException">The ledger cannot be read now, or cannot be trusted.</exception>
+    public async Task<bool> IsBackedUpAsync(CancellationToken cancellationToken)
+    {
+        if (known is not { Tip.Sequence: > 0, IsEnded: false, Farthest: null })
+            return false;
+        await using var register = settings.NewRegister(_blobs.Keys.Head);
+        var value = await register.ReadAsync(cancellationToken);
+        return value is { } found && LedgerHead.Read(known.Subscriber, found.Payload).Chain == known.Tip;
+    }
+
     /// <summary>Accepts a fork: stores the ledger's current state as the valid history, overruling the vault's.</summary>
     /// <param name="reason">The operator's reason.</param>
     /// <param name="cancellationToken">Stops the wait.</param>

@@ -7,8 +7,11 @@ namespace OrleansPim.Vault.Intake;
 /// <param name="Postponed">The subscribers whose ledgers could not be read, with the reason. The next run retries them.</param>
 internal sealed record VaultRun(DateTimeOffset StartedAt, int Changed, int Packs, IReadOnlyDictionary<string, string> Postponed)
 {
-    /// <summary>Whether the time for photos ended before the backlog did, so that the next run should follow at once.</summary>
+    /// <summary>Whether the time ended before the photos or the <see cref="Unexamined"/> ledgers did, so that the next run should follow at once.</summary>
     public bool HasMore { get; init; }
+
+    /// <summary>The number of subscribers who are still to be compared with the vault, after a start, a pruning or the rebuild of a region.</summary>
+    public int Unexamined { get; init; }
 
     /// <summary>The number of subscribers whose newer changes wait for their own photos.</summary>
     public int Waiting { get; init; }

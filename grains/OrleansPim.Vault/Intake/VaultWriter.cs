@@ -64,12 +64,15 @@ internal sealed class VaultWriter : IAsyncDisposable
     public VerificationPace Pace { get; set; } = new(TimeSpan.FromDays(1), TimeSpan.FromMinutes(5));
 
     /// <summary>How long <see cref="RunAsync"/> copies photos.</summary>
-    public PhotoPace Photos { get; set; } = PhotoPace.Unlimited;
+    public BacklogPace Photos { get; set; } = BacklogPace.Unlimited;
+
+    /// <summary>How long <see cref="RunAsync"/> examines ledgers that are not known to have changed.</summary>
+    public BacklogPace CatchUp { get; set; } = BacklogPace.Unlimited;
 
     /// <summary>How long a call waits for a verification, or for a listing of all packs. After that they continue beside the backups.</summary>
     public TimeSpan Patience { get; set; } = Timeout.InfiniteTimeSpan;
 
-    /// <summary>Whether the last run has left checks of earlier content to the next ones. Restore tests wait for these checks.</summary>
+    /// <summary>Whether the last run has left ledgers or earlier content to be checked by the next ones. Restore tests wait for these checks.</summary>
     public bool IsChecking { get; private set; }
 
     /// <summary>The average number of vault reads a day that <see cref="RehearseAsync"/> may use.</summary>
@@ -141,7 +144,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         (await VaultIdentity.ReadAsync(_store, cancellationToken))?.Deployment == Index.Identity.Deployment
         && (Index.Newest is not { } newest || await ExistsAsync(newest, cancellationToken));
 
-    /// <summary>Runs one backup: copies all committed data that the vault does not have yet, and photos as long as <see cref="Photos"/> allows.</summary>
+    /// <summary>Runs one backup: copies the committed data that the vault lacks, as far as <see cref="CatchUp"/> and <see cref="Photos"/> allow.</summary>
     /// <param name="secrets">The service's own files that a restore needs, by name.</param>
     /// <param name="cancellationToken">Stops it; what was written stays.</param>
     /// <exception cref="QuorumUnavailableException">Too few regions answer to know what changed.</exception>
@@ -165,8 +168,9 @@ internal sealed class VaultWriter : IAsyncDisposable
         _isWriteUncertain = false;
         var (regions, sink) = (ReadOnlyRegions.Of(_settings), NewSink());
         var target = new BackupTarget(regions, Index.Tips, sink);
-        var run = await _ledgers.RunAsync(target, startedAt, () => Photos.Start(_settings.Time, timestamp), cancellationToken);
-        IsChecking = run is { HasMore: true, Unchecked: > 0 };
+        var limits = new RunLimits(() => CatchUp.Start(_settings.Time, timestamp), () => Photos.Start(_settings.Time, timestamp));
+        var run = await _ledgers.RunAsync(target, startedAt, limits, cancellationToken);
+        IsChecking = run is { HasMore: true, Unchecked: > 0 } or { Unexamined: > 0 };
         var needsRenewal = await _keys.NeedsRenewalAsync(startedAt, cancellationToken);
         if (needsRenewal || Index.Tips.Subscribers.Values.Any(tip => tip.IsRepeated))
             await new AccountEnding(regions, Index.Tips, _keys, sink).RunAsync(onlyRepeated: !needsRenewal, cancellationToken);

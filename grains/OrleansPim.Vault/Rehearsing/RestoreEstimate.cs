@@ -30,7 +30,7 @@ internal sealed class RestoreEstimate
     // What the last listing showed: the share of ids with a base, the bytes of those bases, the packs without a run, and the vault's size at that time.
     private (double Based, long BaseBytes, int Unsorted, VaultSize Size)? _observed;
 
-    // The vault's age at its newest pack, but at least 1: a new vault also gets the history that the regions have.
+    // The years from the oldest pack that prunings have left to the newest, but at least 1: a new vault also gets the history that the regions have.
     private double _years = 1;
 
     /// <summary>Records which bases and runs the vault has.</summary>
@@ -44,8 +44,8 @@ internal sealed class RestoreEstimate
         var oldest = view.Bases.OldestIn(IdRange.All);
         var unsorted = added + view.Listing.Days.Where(day => !(day.End < oldest) && !view.Runs.CandidatesOf(day).Any()).Sum(day => day.Count);
         _observed = (based, bases.DistinctBy(file => file.Name).Sum(file => file.Length), unsorted, size);
-        if (view.Listing.Days is [.., var newest])
-            _years = Math.Max(1, (newest.End - view.Identity.CreatedAt) / Year);
+        if (view.Listing.Days is [var first, .., var newest])
+            _years = Math.Max(1, (newest.End - first.End) / Year);
     }
 
     /// <summary>The work of a restore of a vault that may have grown since the last <see cref="Observe"/>; <see langword="null"/> before the first.</summary>

@@ -167,7 +167,7 @@ internal static class Adviser
         else if (vault.Postponed > 0)
             yield return VaultPostponed.Report($"The last backup run could not read {Count(vault.Postponed, "ledger", "ledgers")}.");
         foreach (var late in JudgeDelay(vault.BehindWithoutPhotos, vault.Interval))
-            yield return late;
+            yield return ExplainCatchUp(late, vault);
         if (vault.PhotoDelay > TimeSpan.FromDays(1))
             yield return VaultPhotosBehind.Report($"The backup of some subscribers is {Ages.Duration(vault.Behind)} behind, because their photos wait.");
         if (vault.RehearsedWithin > RehearsalDeadline || vault.SinceRehearsal > TimeSpan.FromDays(1) + (MissedRuns * vault.Interval))
@@ -193,13 +193,21 @@ internal static class Adviser
                 $"A full restore would take {Ages.Duration(vault.RestoreEstimate)}; the objective is {Ages.Duration(vault.RestoreObjective)}.");
     }
 
-    // The run that finds damage backs up again what the regions have. If it succeeded, only older history is at risk.
+    // The runs that follow damage back up again what the regions have. Once they have succeeded, only older history is at risk.
     private static HealthFinding JudgeDamage(BackupFacts vault)
     {
         var damage = $"{Count(vault.Damaged, "pack of the backup vault is", "packs of the backup vault are")} damaged or missing.";
-        return vault is { Error: null, IsGone: false, Postponed: 0, Differing: 0 }
+        return vault is { Error: null, IsGone: false, Postponed: 0, Differing: 0, Unexamined: 0, Unchecked: 0 }
             ? VaultDamaged.Report($"{damage} What the regions have was backed up again.") with { Urgency = HealthFinding.Warning }
             : VaultDamaged.Report(damage);
+    }
+
+    private static HealthFinding ExplainCatchUp(HealthFinding late, BackupFacts vault)
+    {
+        if (vault is not { Error: null, Unexamined: > 0 })
+            return late;
+        var rest = Count(vault.Unexamined, "subscriber is", "subscribers are");
+        return late with { Sentence = $"{late.Sentence} New changes are being backed up, but {rest} still to be compared with the backup." };
     }
 
     private static IEnumerable<HealthFinding> JudgeDelay(TimeSpan behind, TimeSpan interval)

@@ -33,6 +33,12 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
     /// <summary>Ledgers that the last run could not read.</summary>
     public int Postponed { get; init; }
 
+    /// <inheritdoc cref="VaultState.Unexamined"/>
+    public int Unexamined { get; init; }
+
+    /// <inheritdoc cref="VaultState.Unchecked"/>
+    public int Unchecked { get; init; }
+
     /// <summary>Whether the audit log in the regions differs from its backup.</summary>
     public bool IsAuditLogCut { get; init; }
 
@@ -88,6 +94,8 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
             Damaged = state.Damaged.Count,
             Unsealed = state.Unsealed.Count,
             Postponed = state.Postponed.Count,
+            Unexamined = state.Unexamined,
+            Unchecked = state.Unchecked,
             IsAuditLogCut = state.Orders is not null,
             RehearsedAt = state.Rehearsals?.LastAt,
             SinceRehearsal = keeper.SinceRehearsal,

@@ -25,7 +25,7 @@ internal sealed partial class PruningJob(VaultPruning pruning, VaultKeeper keepe
         var state = keeper.State;
         if (state is not { Error: null, CompleteAt: not null, Pruning: { HasFailedCheck: false } status })
             return;
-        var isChecking = state is { HasMore: true, Unchecked: > 0 };
+        var isChecking = state is { HasMore: true, Unchecked: > 0 } or { Unexamined: > 0 };
         if (isChecking || !_schedule.TryBegin(status.Since))
             return;
         await using var output = new StringWriter(CultureInfo.InvariantCulture);

@@ -115,7 +115,10 @@ internal sealed partial class VaultKeeper(
     }
 
     /// <summary>Replaces the time for photos, so that tests can make them lag without a large upload.</summary>
-    internal PhotoPace? InjectedPace { get; set; }
+    internal BacklogPace? InjectedPace { get; set; }
+
+    /// <summary>Replaces the time for ledgers that are not known to have changed, so that tests can make them lag without many subscribers.</summary>
+    internal BacklogPace? InjectedCatchUp { get; set; }
 
     private TimeSpan ScheduledPatience => Interval / 20;
 
@@ -128,7 +131,8 @@ internal sealed partial class VaultKeeper(
         while (true)
         {
             var state = await StartRunAsync(mayBegin, OperatorPatience);
-            var goesOn = state is { HasMore: true, Error: null, Postponed.Count: 0 } && !_stopping.IsCancellationRequested;
+            var hasMore = state is { HasMore: true, Postponed.Count: 0 } or { Unexamined: > 0 };
+            var goesOn = hasMore && state.Error is null && !_stopping.IsCancellationRequested;
             if (!goesOn || state.CompleteAt >= askedAt)
                 return state;
         }
@@ -356,10 +360,12 @@ internal sealed partial class VaultKeeper(
 
         _vault.Writer.Patience = patience;
 
-        // A stop ends the copying of photos, so that the last run can begin. That run leaves time for its other work.
+        // A stop ends the work on backlogs, so that the last run can begin. That run leaves time for its other work.
         var isLast = _stopping.IsCancellationRequested;
-        var pace = isLast ? PhotoPace.For(StopLimit) : PhotoPace.For(Interval) with { Pause = _stopping.Token };
-        _vault.Writer.Photos = InjectedPace ?? pace;
+        var runTime = isLast ? StopLimit : Interval;
+        var pause = isLast ? CancellationToken.None : _stopping.Token;
+        _vault.Writer.CatchUp = InjectedCatchUp ?? BacklogPace.ForCatchUp(runTime) with { Pause = pause };
+        _vault.Writer.Photos = InjectedPace ?? BacklogPace.ForPhotos(runTime) with { Pause = pause };
         var run = await _vault.Writer.RunAsync(await ReadSecretsAsync(cancellationToken), cancellationToken);
         if (await _vault.Writer.VerifyAsync(cancellationToken))
             run = await _vault.Writer.RunAsync(await ReadSecretsAsync(cancellationToken), cancellationToken);

@@ -12,6 +12,7 @@ internal static class VaultReporter
         SecondsOfPhotoDelay = Round(keeper.PhotoDelay),
         WaitingForPhotos = state.Waiting,
         Unchecked = state.Unchecked,
+        Unexamined = state.Unexamined,
         Progress = keeper.Progress,
         RecoveryKey = keeper.RecoveryKey,
         AbandonedForks = state.AbandonedForks,

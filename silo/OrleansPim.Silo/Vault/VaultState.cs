@@ -18,6 +18,9 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
     /// <inheritdoc cref="VaultRun.HasMore"/>
     public bool HasMore { get; init; }
 
+    /// <inheritdoc cref="VaultRun.Unexamined"/>
+    public int Unexamined { get; init; }
+
     /// <inheritdoc cref="VaultRun.Waiting"/>
     public int Waiting { get; init; }
 
@@ -89,7 +92,7 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
         ? interval
         : TimeSpan.FromSeconds(Math.Min(interval.TotalSeconds, FirstRetry.TotalSeconds * Math.Pow(2, IncompleteRuns - 1)));
 
-    /// <summary>The wait before the next run, after one that took some time. Photos that are left do not wait.</summary>
+    /// <summary>The wait before the next run, after one that took some time. Work that is left does not wait.</summary>
     public TimeSpan FindPause(TimeSpan interval, TimeSpan elapsed)
     {
         if (HasMore && Error is null)
@@ -106,8 +109,9 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
         var hasReadAll = run.Postponed.Count == 0;
         return new VaultState(run.CompleteAt ?? CompleteAt)
         {
-            CompleteWithoutPhotosAt = hasReadAll ? run.StartedAt : CompleteWithoutPhotosAt,
+            CompleteWithoutPhotosAt = hasReadAll && run.Unexamined == 0 ? run.StartedAt : CompleteWithoutPhotosAt,
             HasMore = run.HasMore,
+            Unexamined = run.Unexamined,
             Waiting = run.Waiting,
             Unchecked = run.Unchecked,
             Packs = index.Packs.Count,

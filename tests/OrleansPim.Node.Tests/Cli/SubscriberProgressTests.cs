@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using OrleansPim.Cli;
 using OrleansPim.Cli.Bulk;
+using OrleansPim.Cli.Commands;
 using OrleansPim.Client.Administration;
 using OrleansPim.TestKit;
 
@@ -81,6 +82,18 @@ public sealed class SubscriberProgressTests : IDisposable
 
         Assert.Equal("The backup is running. Subscribers whose photos are done: 0 of about 900.", Lines[0]);
         Assert.Matches("are done: 100 of about 900; about .+ left.$", Lines[1]);
+    }
+
+    [Fact]
+    public async Task Interrupted_wait_for_a_scrub_says_that_the_scrub_continues()
+    {
+        var running = new ScrubReport("comparing", Done: 0, Total: 100, 0, 0, 0, Seconds: 1);
+
+        var interruption = await Assert.ThrowsAsync<CliException>(
+            () => ScrubCommand.FollowAsync(new AdministrationClient(_http, "token"), printer: null, running, new CancellationToken(canceled: true)));
+
+        Assert.Equal(ExitCode.Failed, interruption.ExitCode);
+        Assert.StartsWith("The scrub continues", interruption.Message, StringComparison.Ordinal);
     }
 
     [Theory, InlineData(10, 40L, 5, 15.0), InlineData(0, 40L, 5, null), InlineData(10, null, 5, null), InlineData(40, 40L, 5, null)]

@@ -56,9 +56,9 @@ internal sealed class BackupProcess(BackupWorld world, int slot)
     private async Task<bool> RunAsync(VaultWriter writer)
     {
         var run = await writer.RunAsync(NoSecrets, CancellationToken.None);
-        while (run is { HasMore: true, Postponed.Count: 0 })
+        while (run is { HasMore: true, Postponed.Count: 0 } or { Unexamined: > 0 })
         {
-            world.Reach("photos wait for the next run");
+            world.Reach(run.Unexamined > 0 ? "ledgers wait for the next run" : "photos wait for the next run");
             run = await writer.RunAsync(NoSecrets, CancellationToken.None);
         }
 
@@ -77,7 +77,8 @@ internal sealed class BackupProcess(BackupWorld world, int slot)
         await Process.JoinAsync();
         Writer = await VaultWriter.OpenAsync(Process.Settings, Process.Vault, BackupWorld.Deployment, Process.Scratch, CancellationToken.None);
         Writer.Rehearsals.OnUnusableRun = Merger.Reject;
-        Writer.Photos = world.Photos;
+        Writer.Photos = world.Backlogs;
+        Writer.CatchUp = world.Backlogs;
         return Writer;
     }
 }

@@ -18,7 +18,7 @@ internal sealed class BackupWorld
         _clock = new ProcessClock(new ProcessGate(regions.Scheduler, "world"));
         (HarmsPacks, Retention) = (Random.Chance(0.3), TimeSpan.FromDays(10 + Random.Next(25)));
         (SortLength, RangeLength) = (Random.Pick([300, 2_000, 20_000]), Random.Pick([3_000, 20_000, 200_000]));
-        Photos = SortLength == 2_000 ? PhotoPace.Unlimited : new PhotoPace(TimeSpan.Zero, TimeSpan.Zero);
+        Backlogs = SortLength == 2_000 ? BacklogPace.Unlimited : new BacklogPace(TimeSpan.Zero, TimeSpan.Zero);
     }
 
     public RegisterWorld Regions { get; }
@@ -42,8 +42,8 @@ internal sealed class BackupWorld
     /// <summary>Whether packs are damaged for good. Otherwise only caches are, and nothing may be lost.</summary>
     public bool HarmsPacks { get; }
 
-    /// <summary>How long each backup run copies photos. Without any time, it copies one chunk, or checks one ledger.</summary>
-    public PhotoPace Photos { get; }
+    /// <summary>How long each backup run catches up, and copies photos. Without any time, it examines one ledger, and copies one chunk.</summary>
+    public BacklogPace Backlogs { get; }
 
     public TimeSpan Retention { get; }
 

@@ -131,7 +131,7 @@ public sealed class PhotoLagTests : IDisposable
         await _aged.Ann.PutVideoAsync("video.mp4", Chunks);
         await Bob.ChangeAsync("friend");
 
-        await _aged.Kept.AskAsync(writer => RunAsync(writer, PhotoPace.Unlimited));
+        await _aged.Kept.AskAsync(writer => RunAsync(writer, BacklogPace.Unlimited));
 
         var packs = (await _aged.Vault.ReadIndexAsync()).Packs.TakeLast(3).ToList();
         Assert.Equal(["bob Entries", "ann Content", "ann Entries"], packs.Select(Describe));
@@ -142,7 +142,7 @@ public sealed class PhotoLagTests : IDisposable
 
     private static bool IsPhoto(PackPiece piece) => piece is { Kind: PieceKind.Content, Length: > PackWriter.PhotoLength };
 
-    private static Task<VaultRun> RunAsync(VaultWriter writer, PhotoPace pace)
+    private static Task<VaultRun> RunAsync(VaultWriter writer, BacklogPace pace)
     {
         writer.Photos = pace;
         return writer.RunAsync(new Dictionary<string, byte[]>(), Stop);
@@ -165,7 +165,7 @@ public sealed class PhotoLagTests : IDisposable
     private Task<VaultRun> RunAsync()
     {
         _aged.Cluster.Time.Advance(TimeSpan.FromMinutes(5));
-        return _aged.Kept.AskAsync(writer => RunAsync(writer, new PhotoPace(TimeSpan.Zero, TimeSpan.Zero)));
+        return _aged.Kept.AskAsync(writer => RunAsync(writer, new BacklogPace(TimeSpan.Zero, TimeSpan.Zero)));
     }
 
     // Returns the number of runs.

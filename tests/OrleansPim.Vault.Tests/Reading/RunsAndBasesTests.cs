@@ -232,6 +232,28 @@ public sealed class RunsAndBasesTests : IDisposable
         }
     });
 
+    [Fact]
+    public Task An_import_into_an_old_pruned_vault_raises_the_estimate() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync(days: 10);
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(5 * 365));
+        await _aged.PassAsync(days: 1);
+        await _aged.PruneAsync();
+        await _aged.PassAsync(days: 3);
+        await _aged.MergeAsync();
+        await _aged.RehearseAsync();
+        await using var view = await VaultView.ReadAsync(_aged.Vault.Store, _aged.Vault.Store, ScratchSpace.In(), based: null, Stop);
+        var baseBytes = view.Bases.Newest.Files.DistinctBy(file => file.Name).Sum(file => file.Length);
+        Assert.True(baseBytes > 0);
+
+        // One retained year has 8 times the bytes of the bases. The rest was imported after them.
+        var size = new VaultSize(Packs: 5, Subscribers: 3, Pieces: 15, EntryBytes: 70 * baseBytes);
+        var estimate = new RestoreEstimate();
+        estimate.Observe(view, added: 0, size);
+
+        Assert.True(estimate.Of(size)!.HistoryWrites > 0);
+    });
+
     /// <summary>A million accounts without items were restored in 1,145 s, by one process on two cores.</summary>
     [Fact]
     public Task The_estimate_of_a_restore_follows_an_import_before_the_next_restore_test() => GrainScheduler.RunAsync(async () =>

@@ -185,7 +185,7 @@ internal sealed class Deployment : IAsyncDisposable
     public async Task<VaultState> BackUpOnePhotoAsync()
     {
         var keeper = Find(Single, VaultProcess)!.Node.Services.GetRequiredService<VaultKeeper>();
-        keeper.InjectedPace = new PhotoPace(TimeSpan.Zero, TimeSpan.Zero);
+        keeper.InjectedPace = new BacklogPace(TimeSpan.Zero, TimeSpan.Zero);
         try
         {
             return await keeper.RunAsScheduledAsync();
@@ -194,6 +194,13 @@ internal sealed class Deployment : IAsyncDisposable
         {
             keeper.InjectedPace = null;
         }
+    }
+
+    /// <summary>Gives each backup run the time for only one of the ledgers that are not known to have changed, until the process ends.</summary>
+    public void SlowDownCatchUp()
+    {
+        if (Find(Single, VaultProcess)?.Node.Services.GetRequiredService<VaultKeeper>() is { } keeper)
+            keeper.InjectedCatchUp = new BacklogPace(TimeSpan.Zero, TimeSpan.Zero);
     }
 
     /// <summary>Sends a request to a path below <c>/admin/</c>.</summary>

@@ -7,18 +7,23 @@ namespace OrleansPim.Tests.Lifetimes.Steps;
 internal static class PhotoLagSteps
 {
     private const string Verb = "lag-photos";
+    private const string CatchUpVerb = "catch-up";
     private const int Photos = 4;
 
-    private static readonly string[] Sequels = ["kill 4", "prune", "regions Lost Lost Lost"];
+    private static readonly string[][] Sequels = [["kill 4", CatchUpVerb], ["prune", CatchUpVerb], ["regions Lost Lost Lost"]];
 
-    public static IReadOnlyList<StepKind> All { get; } = [new(Verb, 0, _ => string.Empty, LagAsync) { IsAlwaysOn = true, IsInserted = true }];
+    public static IReadOnlyList<StepKind> All { get; } =
+    [
+        new(Verb, 0, _ => string.Empty, LagAsync) { IsAlwaysOn = true, IsInserted = true },
+        new(CatchUpVerb, 0, _ => string.Empty, CatchUpAsync) { IsAlwaysOn = true, IsInserted = true },
+    ];
 
     /// <summary>The last steps of every fourth seed: a restart, a pruning or a total loss while photos lag.</summary>
     public static IEnumerable<Step> EndingOf(int seed)
     {
         if (seed % 4 != 0)
             return [];
-        string[] lines = ["recover Syncing", "backup", Verb, Sequels[seed / 4 % Sequels.Length]];
+        string[] lines = ["recover Syncing", "backup", Verb, .. Sequels[seed / 4 % Sequels.Length]];
         return lines.Select(Step.Parse);
     }
 
@@ -43,6 +48,13 @@ internal static class PhotoLagSteps
         life.Log($"Accounts that wait for their photos: {state.Waiting}. {state.Error}");
         if (state is { Error: null, Postponed.Count: 0, Forked.Count: 0, Damaged.Count: 0, Unchecked: 0 })
             life.Survivors.NoteBackup(life.Service.Disks.Packs, except: camera.Account.Facts);
+    }
+
+    // An operator's backup must continue through as many runs as there are accounts.
+    private static Task CatchUpAsync(Lifetime life, Step step)
+    {
+        life.Service.SlowDownCatchUp();
+        return TimeSteps.BackUpAsync(life, step);
     }
 
     private static bool HasPhotos(Device device) => Device.KindsOf(device.Kind).Contains(ItemKind.Photo);

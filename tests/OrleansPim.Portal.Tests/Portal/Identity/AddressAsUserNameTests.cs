@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using OrleansPim.Client;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
@@ -91,6 +92,24 @@ public sealed class AddressAsUserNameTests : IClassFixture<AccountHost>
         Assert.Equal(phone.Subscriber, (await pim.RedeemAsync(address, code, attempt, Stop)).Client?.Id);
         Assert.Equal(phone.Subscriber, (await pim.RedeemAsync(address, code, attempt, Stop)).Client?.Id);
         Assert.Null(await pim.SignInAsync(address, phone.Password!, Stop));
+    }
+
+    [Fact]
+    public async Task Unknown_number_is_unavailable_with_the_progress_while_the_records_are_rebuilt()
+    {
+        const string progress = "10 of about 20; about 2 s left";
+        var operators = _host.Services.GetRequiredService<PimClient>().Operator;
+        _host.ChangeResult = result => result is NameCandidates found ? found with { IsComplete = false, Progress = progress } : result;
+        try
+        {
+            var refusal = await Assert.ThrowsAsync<UnavailableException>(() => operators.FindByNumberAsync(SubscriberId.Parse("491711234567"), Stop));
+
+            Assert.Contains(progress, refusal.Message, StringComparison.Ordinal);
+        }
+        finally
+        {
+            _host.ChangeResult = null;
+        }
     }
 
     [Fact]

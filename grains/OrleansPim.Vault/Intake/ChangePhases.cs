@@ -1,0 +1,131 @@
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Vault.Intake;
+
+/// <summary>The first two phases of one backup run: all urgent ledgers, and then a <i>catch-up</i> with as many others as its time allows.</summary>
+/// <param name="target">The regions, and the vault.</param>
+/// <param name="heads">Learns which ledgers are done.</param>
+/// <param name="postponed">The run's unreadable ledgers, with the reasons.</param>
+/// <param name="time">The clock.</param>
+/// <remarks>Not thread-safe, except for <see cref="Progress"/>.</remarks>
+internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedDictionary<string, string> postponed, TimeProvider time)
+{
+    /// <summary>The ledgers that the catch-up examines between two checks of its time. As many failures end it.</summary>
+    private const int BatchLength = 256;
+
+    private volatile RunProgress _progress = new(time.GetTimestamp(), Done: 0, Total: 0);
+
+    /// <summary>Backs up one ledger, or postpones it.</summary>
+    public required Func<LedgerId, CancellationToken, Task> TakeAsync { get; init; }
+
+    /// <summary>Called for a ledger whose head shows that the vault has its whole history.</summary>
+    public required Action<LedgerId> OnBackedUp { get; init; }
+
+    /// <summary>The progress of the current phase.</summary>
+    public RunProgress Progress => _progress;
+
+    /// <summary>Runs both phases.</summary>
+    /// <param name="changes">The changed ledgers.</param>
+    /// <param name="startCatchUp">Starts the time of the catch-up, and returns a function that tells whether it is over.</param>
+    /// <param name="cancellationToken">Stops it; what was written stays.</param>
+    /// <returns>The ledgers that were not reached.</returns>
+    /// <exception cref="Storage.VaultUnavailableException">The vault cannot be written.</exception>
+    public async Task<List<LedgerId>> RunAsync(IReadOnlyList<HeadChange> changes, Func<Func<bool>> startCatchUp, CancellationToken cancellationToken)
+    {
+        // Until it is examined, a ledger with a fork in the vault would be reported as having abandoned that fork.
+        var byUrgency = changes.ToLookup(change => change.IsUrgent || HasFork(change.Ledger), change => change.Ledger);
+        List<LedgerId> urgent = [.. byUrgency[true]];
+        StartProgress(urgent.Count);
+        await TakeAllAsync(urgent, cancellationToken);
+        await FinishAsync(urgent, cancellationToken);
+        var unexamined = await CatchUpAsync([.. byUrgency[false]], startCatchUp(), cancellationToken);
+        if (target.Tips.IsExact)
+            return unexamined;
+
+        // Closing the gaps of a lost pack can make the tips inexact. The next run then rebuilds the index and starts over, so this run closes all gaps.
+        return await CatchUpAsync(unexamined, isTimeUp: static () => false, cancellationToken);
+    }
+
+    private bool HasFork(LedgerId ledger) => target.Tips.Subscribers.GetValueOrDefault(ledger.Value)?.ForkTip is not null;
+
+    // Returns the ledgers that it did not reach. It always takes the first, so that every run makes progress.
+    private async Task<List<LedgerId>> CatchUpAsync(List<LedgerId> ledgers, Func<bool> isTimeUp, CancellationToken cancellationToken)
+    {
+        StartProgress(ledgers.Count);
+        var earlierFailures = postponed.Count;
+        var examined = 0;
+        foreach (var batch in ledgers.TakeWhile((_, index) => index == 0 || !isTimeUp()).Chunk(BatchLength))
+        {
+            var changed = await FindChangedAsync(batch, cancellationToken);
+            AddProgress(batch.Length - changed.Count);
+            await TakeAllAsync(changed, cancellationToken);
+            examined += batch.Length;
+
+            // Postponed ledgers become urgent, and an outage must not make all of them so.
+            if (postponed.Count - earlierFailures >= BatchLength)
+                break;
+        }
+
+        await FinishAsync(ledgers.Take(examined), cancellationToken);
+        return ledgers[examined..];
+    }
+
+    private async Task<List<LedgerId>> FindChangedAsync(LedgerId[] ledgers, CancellationToken cancellationToken)
+    {
+        var backedUp = new HashSet<LedgerId>();
+        await LedgerLoop.CompareEachAsync(ledgers, CompareAsync, cancellationToken);
+        foreach (var ledger in backedUp)
+            OnBackedUp(ledger);
+        return [.. ledgers.Where(ledger => !backedUp.Contains(ledger) && !postponed.ContainsKey(ledger.Value))];
+
+        async ValueTask CompareAsync(LedgerId ledger, CancellationToken stop)
+        {
+            var intake = new LedgerIntake(target.Regions, target.Tips.Of(ledger), target.Sink);
+            try
+            {
+                if (await intake.IsBackedUpAsync(stop))
+                    backedUp.Add(ledger);
+            }
+            catch (ReplicationException exception)
+            {
+                postponed.Add(ledger.Value, exception.Message);
+            }
+        }
+    }
+
+    private Task TakeAllAsync(List<LedgerId> ledgers, CancellationToken cancellationToken)
+    {
+        return LedgerLoop.BackUpEachAsync(ledgers, TakeOneAsync, cancellationToken);
+
+        async ValueTask TakeOneAsync(LedgerId ledger, CancellationToken stop)
+        {
+            await TakeAsync(ledger, stop);
+            AddProgress(1);
+        }
+    }
+
+    // The changes count as backed up, or as part of the photo backlog, only when their packs are written.
+    // Every run retries the postponed ledgers first, so that they cannot use up the time of the catch-up.
+    private async Task FinishAsync(IEnumerable<LedgerId> ledgers, CancellationToken cancellationToken)
+    {
+        await target.Sink.FlushAsync(cancellationToken);
+        foreach (var ledger in ledgers)
+        {
+            if (postponed.ContainsKey(ledger.Value))
+                heads.Expedite(ledger);
+            else
+                heads.Take(ledger);
+        }
+    }
+
+    private void StartProgress(int total) => _progress = new RunProgress(time.GetTimestamp(), Done: 0, total);
+
+    private void AddProgress(int done) => _progress = _progress with { Done = _progress.Done + done };
+}
+
+/// <summary>How many of the changed ledgers a run has examined.</summary>
+/// <param name="StartedAt">The timestamp at which it began with them.</param>
+/// <param name="Done">The number so far.</param>
+/// <param name="Total">The number of changed ledgers.</param>
+internal sealed record RunProgress(long StartedAt, int Done, int Total);

@@ -1,0 +1,179 @@
+using OrleansPim.Replication.Ledger;
+using OrleansPim.TestKit;
+using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Checkpoints;
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Intake;
+using OrleansPim.Vault.Packs;
+
+namespace OrleansPim.Tests.Vault.Intake;
+
+/// <summary>
+/// Goal: new changes do not wait while all ledgers are examined after a start or a pruning, and no ledger is skipped.
+/// Method: each run has time for only one ledger that is not known to have changed. Eve is the last in every listing.
+/// </summary>
+public sealed class CatchUpTests : IDisposable
+{
+    private static readonly BacklogPace NoTime = new(TimeSpan.Zero, TimeSpan.Zero);
+
+    private readonly AgedVault _aged = new();
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    private VaultedSubscriber Eve => _aged.Subscribers["eve"];
+
+    public void Dispose() => _aged.Dispose();
+
+    [Fact]
+    public Task After_a_restart_a_new_change_overtakes_the_ledgers_that_are_still_to_be_examined() => LiveAsync(async () =>
+    {
+        _aged.Kept.Reopen();
+        var first = await RunAsync();
+        await Eve.ChangeAsync("after the restart");
+
+        var second = await RunAsync();
+
+        Assert.Equal((2, true, false, null), (first.Unexamined, first.HasMore, first.IsComplete, first.CompleteAt));
+        Assert.True(await IsBackedUpAsync(Eve));
+        Assert.Equal((true, second.StartedAt), (second.IsComplete, second.CompleteAt));
+    });
+
+    [Fact]
+    public Task A_change_from_before_a_restart_is_backed_up_before_any_run_counts_as_complete() => LiveAsync(async () =>
+    {
+        await Eve.ChangeAsync("before the restart");
+        _aged.Kept.Reopen();
+
+        foreach (var left in (int[])[2, 1])
+        {
+            var run = await RunAsync();
+
+            Assert.Equal((left, null), (run.Unexamined, run.CompleteAt));
+            Assert.False(await IsBackedUpAsync(Eve));
+            Assert.True(await _aged.Kept.AskAsync(writer => Task.FromResult(writer.IsChecking)));
+        }
+
+        Assert.True((await RunAsync()).IsComplete);
+        Assert.True(await IsBackedUpAsync(Eve));
+        Assert.Equal(0, (await RunAsync()).Changed);
+    });
+
+    [Fact]
+    public Task A_change_from_just_before_a_pruning_goes_first() => LiveAsync(async () =>
+    {
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _aged.PassAsync(days: 1);
+        var completeAt = (await RunAsync()).CompleteAt;
+        await Eve.ChangeAsync("before the pruning");
+        await _aged.PruneAsync();
+
+        var first = await _aged.Kept.AskAsync(writer => RunAsync(writer, photos: NoTime));
+
+        Assert.Equal((3, 1, completeAt), (first.Changed, first.Unexamined, first.CompleteAt));
+        Assert.True(await IsBackedUpAsync(Eve));
+    });
+
+    [Fact]
+    public Task An_unreadable_ledger_does_not_use_up_the_time_of_the_others() => LiveAsync(async () =>
+    {
+        await Eve.ChangeAsync("before the restart");
+        _aged.Kept.Reopen();
+        await _aged.Cluster.DriveAsync(_aged.Ann.World.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
+        foreach (var store in _aged.Cluster.Faults)
+            store.FailsRead = key => key.Value == $"{LedgerKeys.HeadPrefix}ann";
+
+        VaultRun[] runs = [await RunAsync(), await RunAsync(), await RunAsync()];
+
+        Assert.Equal([2, 1, 0], runs.Select(run => run.Unexamined));
+        Assert.All(runs, run => Assert.Equal(["ann"], run.Postponed.Keys));
+        Assert.True(await IsBackedUpAsync(Eve));
+    });
+
+    [Fact]
+    public Task An_outage_ends_the_catch_up_and_leaves_most_ledgers_to_later_runs() => LiveAsync(async () =>
+    {
+        foreach (var number in Enumerable.Range(0, 300))
+            await _aged.Cluster.DriveAsync(new VaultedSubscriber(_aged.Cluster, _aged.Vault.Store, $"k{number}").World.ProvisionAsync());
+        await _aged.Kept.RunAsync();
+        _aged.Kept.Reopen();
+        foreach (var store in _aged.Cluster.Faults)
+            store.FailsRead = key => key.Value.StartsWith(LedgerKeys.HeadPrefix, StringComparison.Ordinal);
+
+        var failed = await _aged.Kept.AskAsync(writer => writer.RunAsync(new Dictionary<string, byte[]>(), Stop));
+        foreach (var store in _aged.Cluster.Faults)
+            store.FailsRead = null;
+        var next = await RunAsync();
+
+        Assert.Equal((256, 47), (failed.Postponed.Count, failed.Unexamined));
+        Assert.Equal((0, 46), (next.Postponed.Count, next.Unexamined));
+    });
+
+    [Fact]
+    public Task Closing_the_gaps_of_a_lost_pack_does_not_rebuild_the_index_in_each_run() => LiveAsync(async () =>
+    {
+        await _aged.PassAsync(days: 1);
+        var lost = _aged.FilesIn(PackName.Folder)[^1];
+        for (var round = 0; round < 6; round++)
+        {
+            foreach (var subscriber in _aged.Subscribers.Values)
+                await subscriber.ChangeManyTimesAsync(40);
+            await _aged.Kept.RunAsync();
+        }
+
+        foreach (var file in _aged.FilesIn(Checkpoint.Folder).Append(lost))
+            File.Delete(file);
+        _aged.Kept.Reopen();
+
+        var indexes = new HashSet<VaultIndex>();
+        for (var run = 0; run < 10; run++)
+        {
+            await RunAsync();
+            indexes.Add(await _aged.Kept.AskAsync(writer => Task.FromResult(writer.Index)));
+        }
+
+        Assert.Equal(2, indexes.Count);
+        Assert.True((await RunAsync()).IsComplete);
+    });
+
+    [Fact]
+    public void The_catch_up_gets_as_much_time_as_a_slow_listing_took()
+    {
+        var time = _aged.Cluster.Time;
+        var runStartedAt = time.GetTimestamp();
+        time.Advance(TimeSpan.FromMinutes(10));
+        var isTimeUp = BacklogPace.ForCatchUp(TimeSpan.FromMinutes(5)).Start(time, runStartedAt);
+
+        time.Advance(TimeSpan.FromMinutes(9));
+        Assert.False(isTimeUp());
+        time.Advance(TimeSpan.FromMinutes(1));
+        Assert.True(isTimeUp());
+    }
+
+    private static Task<VaultRun> RunAsync(VaultWriter writer, BacklogPace photos)
+    {
+        writer.CatchUp = NoTime;
+        writer.Photos = photos;
+        return writer.RunAsync(new Dictionary<string, byte[]>(), Stop);
+    }
+
+    private Task LiveAsync(Func<Task> test) => GrainScheduler.RunAsync(async () =>
+    {
+        foreach (var subscriber in _aged.Subscribers.Values)
+            await _aged.Cluster.DriveAsync(subscriber.World.ProvisionAsync());
+        await _aged.PassAsync(days: 1);
+        await test();
+    });
+
+    private Task<VaultRun> RunAsync()
+    {
+        _aged.Cluster.Time.Advance(TimeSpan.FromMinutes(5));
+        return _aged.Kept.AskAsync(writer => RunAsync(writer, BacklogPace.Unlimited));
+    }
+
+    private async Task<bool> IsBackedUpAsync(VaultedSubscriber subscriber)
+    {
+        var history = await _aged.Vault.ReadHistoryAsync(subscriber.World.Ledger.Blobs.Keys.Id.Value);
+        var state = await subscriber.ReadAsync();
+        return history.Tip.Sequence == state.Sequence;
+    }
+}
