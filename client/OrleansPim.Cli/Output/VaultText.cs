@@ -19,8 +19,8 @@ internal static class VaultText
             $"Subscribers whose changes wait for their own photos: {report.WaitingForPhotos:N0}; whose earlier photos are being checked: "
             + $"{report.Unchecked:N0}. All others are {Duration(Math.Max(0, report.SecondsBehind - report.SecondsOfPhotoDelay))} behind.");
 
-    /// <summary>Describes how many subscribers are still to be compared with the vault; <see langword="null"/> if none, or if the last run failed.</summary>
-    public static string? CatchUp(VaultReport report) => report is not { Error: null, Unexamined: > 0 }
+    /// <summary>Describes how many subscribers are still to be compared with the vault; <see langword="null"/> if none, or after a failure.</summary>
+    public static string? CatchUp(VaultReport report) => report is not { Error: null, Postponed.Count: 0, Unexamined: > 0 }
         ? null
         : string.Create(
             CultureInfo.InvariantCulture,

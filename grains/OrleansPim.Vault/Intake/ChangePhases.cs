@@ -11,7 +11,7 @@ namespace OrleansPim.Vault.Intake;
 /// <remarks>Not thread-safe, except for <see cref="Progress"/>.</remarks>
 internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedDictionary<string, string> postponed, TimeProvider time)
 {
-    /// <summary>The ledgers that the catch-up examines between two checks of its time. As many failures end it.</summary>
+    /// <summary>The ledgers that the catch-up examines between two checks of its time.</summary>
     private const int BatchLength = 256;
 
     private volatile RunProgress _progress = new(time.GetTimestamp(), Done: 0, Total: 0);
@@ -25,13 +25,16 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
     /// <summary>The progress of the current phase.</summary>
     public RunProgress Progress => _progress;
 
+    /// <summary>Whether the catch-up ended because most reads of a batch failed.</summary>
+    public bool HasMetOutage { get; private set; }
+
     /// <summary>Runs both phases.</summary>
     /// <param name="changes">The changed ledgers.</param>
-    /// <param name="startCatchUp">Starts the time of the catch-up, and returns a function that tells whether it is over.</param>
+    /// <param name="limits">The time of the catch-up.</param>
     /// <param name="cancellationToken">Stops it; what was written stays.</param>
     /// <returns>The ledgers that were not reached.</returns>
     /// <exception cref="Storage.VaultUnavailableException">The vault cannot be written.</exception>
-    public async Task<List<LedgerId>> RunAsync(IReadOnlyList<HeadChange> changes, Func<Func<bool>> startCatchUp, CancellationToken cancellationToken)
+    public async Task<List<LedgerId>> RunAsync(IReadOnlyList<HeadChange> changes, RunLimits limits, CancellationToken cancellationToken)
     {
         // Until it is examined, a ledger with a fork in the vault would be reported as having abandoned that fork.
         var byUrgency = changes.ToLookup(change => change.IsUrgent || HasFork(change.Ledger), change => change.Ledger);
@@ -39,12 +42,12 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
         StartProgress(urgent.Count);
         await TakeAllAsync(urgent, cancellationToken);
         await FinishAsync(urgent, cancellationToken);
-        var unexamined = await CatchUpAsync([.. byUrgency[false]], startCatchUp(), cancellationToken);
-        if (target.Tips.IsExact)
+        var unexamined = await CatchUpAsync([.. byUrgency[false]], limits.StartCatchUp(), cancellationToken);
+        if (target.Tips.IsExact || HasMetOutage)
             return unexamined;
 
         // Closing the gaps of a lost pack can make the tips inexact. The next run then rebuilds the index and starts over, so this run closes all gaps.
-        return await CatchUpAsync(unexamined, isTimeUp: static () => false, cancellationToken);
+        return await CatchUpAsync(unexamined, isTimeUp: () => limits.Pause.IsCancellationRequested, cancellationToken);
     }
 
     private bool HasFork(LedgerId ledger) => target.Tips.Subscribers.GetValueOrDefault(ledger.Value)?.ForkTip is not null;
@@ -53,17 +56,18 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
     private async Task<List<LedgerId>> CatchUpAsync(List<LedgerId> ledgers, Func<bool> isTimeUp, CancellationToken cancellationToken)
     {
         StartProgress(ledgers.Count);
-        var earlierFailures = postponed.Count;
         var examined = 0;
         foreach (var batch in ledgers.TakeWhile((_, index) => index == 0 || !isTimeUp()).Chunk(BatchLength))
         {
+            var earlierFailures = postponed.Count;
             var changed = await FindChangedAsync(batch, cancellationToken);
             AddProgress(batch.Length - changed.Count);
             await TakeAllAsync(changed, cancellationToken);
             examined += batch.Length;
 
-            // Postponed ledgers become urgent, and an outage must not make all of them so.
-            if (postponed.Count - earlierFailures >= BatchLength)
+            // Postponed ledgers become urgent, so a short outage must not postpone all of them.
+            HasMetOutage = postponed.Count - earlierFailures > BatchLength / 2;
+            if (HasMetOutage)
                 break;
         }
 

@@ -13,8 +13,8 @@ namespace OrleansPim.Vault.Intake;
 /// </remarks>
 internal sealed class HeadWatch
 {
-    // The version that each region last listed for each head.
-    private readonly Dictionary<RegionName, Dictionary<string, ulong>> _seen = [];
+    // What each region last listed for each head.
+    private readonly Dictionary<RegionName, Dictionary<string, ListedHead>> _seen = [];
 
     // The ledgers with a version that no finished backup has examined, and whether they are urgent. They stay here even if a rollback restores an older
     // version, because a run that fails halfway may leave the vault ahead of it.
@@ -82,7 +82,7 @@ internal sealed class HeadWatch
         LedgerSettings settings, Region region, bool isCurrent, Dictionary<string, long> modifiedAt, CancellationToken cancellationToken)
     {
         if (!_seen.TryGetValue(region.Name, out var seen))
-            _seen.Add(region.Name, seen = new Dictionary<string, ulong>(StringComparer.Ordinal));
+            _seen.Add(region.Name, seen = new Dictionary<string, ListedHead>(StringComparer.Ordinal));
         var versions = seen.GetAlternateLookup<ReadOnlySpan<char>>();
         var open = _open.GetAlternateLookup<ReadOnlySpan<char>>();
         await foreach (var page in LedgerListing.ReadPagesAsync(settings, region, LedgerKeys.HeadPrefix, cancellationToken))
@@ -94,25 +94,30 @@ internal sealed class HeadWatch
                 // A stray blob must not stop the backup of the ledgers.
                 if (!LedgerId.IsValid(ledger))
                     continue;
-                var version = XxHash3.HashToUInt64(MemoryMarshal.AsBytes(head.Version.Token.AsSpan()));
-                var isSame = versions.TryGetValue(ledger, out var seenId, out var last) && last == version;
+                var listed = new ListedHead(XxHash3.HashToUInt64(MemoryMarshal.AsBytes(head.Version.Token.AsSpan())), head.Length);
+                var isSame = versions.TryGetValue(ledger, out var seenId, out var last) && last == listed;
                 var isOpen = open.TryGetValue(ledger, out var openId, out var isUrgent);
                 if (isSame && !isOpen)
                     continue;
 
                 // All tables share one string for each ledger.
                 var id = seenId ?? openId ?? ledger.ToString();
-                _open[id] = isUrgent || (isCurrent && !isSame);
-                seen[id] = version;
+
+                // A rebuild writes a promise into every head, which keeps its length. The rare commit that keeps it is left to the catch-up.
+                var looksCommitted = isCurrent && listed.Length != last.Length;
+                _open[id] = isUrgent || looksCommitted;
+                seen[id] = listed;
                 modifiedAt[id] = Math.Max(modifiedAt.GetValueOrDefault(id), head.ModifiedAt?.UtcTicks ?? 0);
             }
         }
     }
+
+    private readonly record struct ListedHead(ulong VersionHash, long Length);
 }
 
 /// <summary>A ledger that may have changed since its last backup.</summary>
 /// <param name="Ledger">The ledger.</param>
 /// <param name="IsUrgent">
-/// Whether it is known to need a backup. After a start, a pruning or a region's rebuild, all others must be examined too, but few of them have changed.
+/// Whether it very likely needs a backup. After a start, a pruning or a region's rebuild, all others must be examined too, but few of them have changed.
 /// </param>
 internal readonly record struct HeadChange(LedgerId Ledger, bool IsUrgent);

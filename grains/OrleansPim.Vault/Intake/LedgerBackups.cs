@@ -61,7 +61,7 @@ internal sealed class LedgerBackups(TimeProvider time)
             _heads.Expedite(ledger);
         var changes = await _heads.FindAsync(target.Regions, cancellationToken);
         AddDueChecks(changes);
-        var unexamined = await TakeChangesAsync(target, changes, limits, postponed, cancellationToken);
+        var (unexamined, hasMetOutage) = await TakeChangesAsync(target, changes, limits, postponed, cancellationToken);
         var hasMorePhotos = await TakeBacklogAsync(target, limits.StartPhotos(), postponed, cancellationToken);
 
         if (postponed.Count == 0 && unexamined.Count == 0)
@@ -70,7 +70,7 @@ internal sealed class LedgerBackups(TimeProvider time)
         Unfinished = postponed.Keys.Concat(waiting).Concat(unexamined.Select(ledger => ledger.Value)).ToHashSet(StringComparer.Ordinal);
         return new VaultRun(startedAt, changes.Count, target.Sink.Written, postponed)
         {
-            HasMore = hasMorePhotos || unexamined.Count > 0,
+            HasMore = !hasMetOutage && (hasMorePhotos || unexamined.Count > 0),
             Unexamined = unexamined.Count,
             Waiting = waiting.Count,
             Unchecked = _backlog.Unchecked,
@@ -125,15 +125,16 @@ internal sealed class LedgerBackups(TimeProvider time)
         _pending.ClearDue();
     }
 
-    // Runs the first two phases, and returns the ledgers that they did not reach.
-    private async Task<List<LedgerId>> TakeChangesAsync(
+    // Runs the first two phases.
+    private async Task<(List<LedgerId> Unexamined, bool HasMetOutage)> TakeChangesAsync(
         BackupTarget target, IReadOnlyList<HeadChange> changes, RunLimits limits, SortedDictionary<string, string> postponed,
         CancellationToken cancellationToken)
     {
         _changes = new ChangePhases(target, _heads, postponed, time) { TakeAsync = TakeAsync, OnBackedUp = ledger => _forked.Remove(ledger.Value) };
         try
         {
-            return await _changes.RunAsync(changes, limits.StartCatchUp, cancellationToken);
+            var unexamined = await _changes.RunAsync(changes, limits, cancellationToken);
+            return (unexamined, _changes.HasMetOutage);
         }
         finally
         {
@@ -225,7 +226,8 @@ internal sealed class LedgerBackups(TimeProvider time)
 /// <summary>The time limits of a run. Each function starts a time, and returns a function that tells whether it is over.</summary>
 /// <param name="StartCatchUp">The time for the changed ledgers that are not urgent.</param>
 /// <param name="StartPhotos">The time for the <see cref="PhotoBacklog"/>.</param>
-internal sealed record RunLimits(Func<Func<bool>> StartCatchUp, Func<Func<bool>> StartPhotos);
+/// <param name="Pause">Ends even a catch-up that has no time limit: the process is stopping.</param>
+internal sealed record RunLimits(Func<Func<bool>> StartCatchUp, Func<Func<bool>> StartPhotos, CancellationToken Pause);
 
 /// <summary>What one backup reads and writes.</summary>
 /// <param name="Regions">What all ledgers share; only read.</param>

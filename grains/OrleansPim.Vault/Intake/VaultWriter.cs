@@ -168,7 +168,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         _isWriteUncertain = false;
         var (regions, sink) = (ReadOnlyRegions.Of(_settings), NewSink());
         var target = new BackupTarget(regions, Index.Tips, sink);
-        var limits = new RunLimits(() => CatchUp.Start(_settings.Time, timestamp), () => Photos.Start(_settings.Time, timestamp));
+        var limits = new RunLimits(() => CatchUp.Start(_settings.Time, timestamp), () => Photos.Start(_settings.Time, timestamp), CatchUp.Pause);
         var run = await _ledgers.RunAsync(target, startedAt, limits, cancellationToken);
         IsChecking = run is { HasMore: true, Unchecked: > 0 } or { Unexamined: > 0 };
         var needsRenewal = await _keys.NeedsRenewalAsync(startedAt, cancellationToken);

@@ -204,7 +204,7 @@ internal static class Adviser
 
     private static HealthFinding ExplainCatchUp(HealthFinding late, BackupFacts vault)
     {
-        if (vault is not { Error: null, Unexamined: > 0 })
+        if (vault is not { Error: null, Postponed: 0, Unexamined: > 0 })
             return late;
         var rest = Count(vault.Unexamined, "subscriber is", "subscribers are");
         return late with { Sentence = $"{late.Sentence} New changes are being backed up, but {rest} still to be compared with the backup." };

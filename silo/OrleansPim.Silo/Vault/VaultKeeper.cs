@@ -131,9 +131,7 @@ internal sealed partial class VaultKeeper(
         while (true)
         {
             var state = await StartRunAsync(mayBegin, OperatorPatience);
-            var hasMore = state is { HasMore: true, Postponed.Count: 0 } or { Unexamined: > 0 };
-            var goesOn = hasMore && state.Error is null && !_stopping.IsCancellationRequested;
-            if (!goesOn || state.CompleteAt >= askedAt)
+            if (!state.NeedsAnotherRun(askedAt) || _stopping.IsCancellationRequested)
                 return state;
         }
     }

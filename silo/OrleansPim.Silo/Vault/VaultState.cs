@@ -102,6 +102,19 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
         return delay - elapsed > shortest ? delay - elapsed : shortest;
     }
 
+    /// <summary>Whether changes from before a time may be missing, and a run that follows at once would back up more of them.</summary>
+    public bool NeedsAnotherRun(DateTimeOffset askedAt)
+    {
+        if (!HasMore || Error is not null)
+            return false;
+
+        // Damage that was found after a complete run does not move the time of that run back.
+        if (Unexamined > 0)
+            return true;
+        var isComplete = CompleteAt >= askedAt;
+        return !isComplete && Postponed.Count == 0;
+    }
+
     /// <summary>Returns the state after a finished run.</summary>
     public VaultState After(VaultRun run, VaultWriter writer)
     {

@@ -1,5 +1,10 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Repair;
 using OrleansPim.TestKit;
+using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Grains.State;
+using OrleansPim.Tests.Grains.Subscribers;
 using OrleansPim.Tests.Vault.Restoring;
 using OrleansPim.Vault.Checkpoints;
 using OrleansPim.Vault.Index;
@@ -104,25 +109,15 @@ public sealed class CatchUpTests : IDisposable
             store.FailsRead = null;
         var next = await RunAsync();
 
-        Assert.Equal((256, 47), (failed.Postponed.Count, failed.Unexamined));
+        // The next run waits, as it does after any postponement.
+        Assert.Equal((256, 47, false), (failed.Postponed.Count, failed.Unexamined, failed.HasMore));
         Assert.Equal((0, 46), (next.Postponed.Count, next.Unexamined));
     });
 
     [Fact]
     public Task Closing_the_gaps_of_a_lost_pack_does_not_rebuild_the_index_in_each_run() => LiveAsync(async () =>
     {
-        await _aged.PassAsync(days: 1);
-        var lost = _aged.FilesIn(PackName.Folder)[^1];
-        for (var round = 0; round < 6; round++)
-        {
-            foreach (var subscriber in _aged.Subscribers.Values)
-                await subscriber.ChangeManyTimesAsync(40);
-            await _aged.Kept.RunAsync();
-        }
-
-        foreach (var file in _aged.FilesIn(Checkpoint.Folder).Append(lost))
-            File.Delete(file);
-        _aged.Kept.Reopen();
+        await LosePackAsync();
 
         var indexes = new HashSet<VaultIndex>();
         for (var run = 0; run < 10; run++)
@@ -133,6 +128,51 @@ public sealed class CatchUpTests : IDisposable
 
         Assert.Equal(2, indexes.Count);
         Assert.True((await RunAsync()).IsComplete);
+    });
+
+    [Fact]
+    public Task A_stop_ends_the_catch_up_that_closes_gaps() => LiveAsync(async () =>
+    {
+        await LosePackAsync();
+
+        var (run, isExact) = await _aged.Kept.AskAsync(async writer =>
+        {
+            writer.CatchUp = NoTime with { Pause = new CancellationToken(canceled: true) };
+            return (await writer.RunAsync(new Dictionary<string, byte[]>(), Stop), writer.Index.Tips.IsExact);
+        });
+
+        Assert.Equal((1, false), (run.Unexamined, isExact));
+    });
+
+    [Fact]
+    public Task After_the_rebuild_of_a_region_only_the_changed_ledger_is_urgent() => GrainScheduler.RunAsync(async () =>
+    {
+        var cluster = new SimulatedCluster(3, seed: 42, isFormed: false);
+        var supervisor = new RegionSupervisor(cluster.Regions, cluster.Ids, cluster.Time, cluster.Options, new SupervisorOptions(), NullLogger.Instance);
+        await cluster.DriveAsync(supervisor.FormAsync(Stop));
+        List<SubscriberWorld> all = [.. Enumerable.Range(0, 20).Select(number => new SubscriberWorld(cluster, id: $"k{number}"))];
+        foreach (var subscriber in all)
+        {
+            await cluster.DriveAsync(subscriber.ProvisionAsync());
+            await cluster.DriveAsync(subscriber.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
+        }
+
+        var watch = new HeadWatch();
+        foreach (var change in await watch.FindAsync(all[0].Ledger.Settings, Stop))
+            watch.Take(change.Ledger);
+
+        cluster.Wipe(0);
+        for (var turn = 0; turn < 3; turn++)
+        {
+            await cluster.DriveAsync(supervisor.InspectAsync(Stop));
+            await cluster.DriveAsync(supervisor.WaitForRebuildAsync());
+        }
+
+        await cluster.DriveAsync(all[7].ChangeAsync(StateWorld.NewContact("new", body: "new")));
+        var changes = await watch.FindAsync(all[0].Ledger.Settings, Stop);
+
+        Assert.Equal((true, all.Count), (cluster.Regions.AllVote, changes.Count));
+        Assert.Equal(["k7"], changes.Where(change => change.IsUrgent).Select(change => change.Ledger.Value));
     });
 
     [Fact]
@@ -168,6 +208,22 @@ public sealed class CatchUpTests : IDisposable
     {
         _aged.Cluster.Time.Advance(TimeSpan.FromMinutes(5));
         return _aged.Kept.AskAsync(writer => RunAsync(writer, BacklogPace.Unlimited));
+    }
+
+    private async Task LosePackAsync()
+    {
+        await _aged.PassAsync(days: 1);
+        var lost = _aged.FilesIn(PackName.Folder)[^1];
+        for (var round = 0; round < 6; round++)
+        {
+            foreach (var subscriber in _aged.Subscribers.Values)
+                await subscriber.ChangeManyTimesAsync(40);
+            await _aged.Kept.RunAsync();
+        }
+
+        foreach (var file in _aged.FilesIn(Checkpoint.Folder).Append(lost))
+            File.Delete(file);
+        _aged.Kept.Reopen();
     }
 
     private async Task<bool> IsBackedUpAsync(VaultedSubscriber subscriber)

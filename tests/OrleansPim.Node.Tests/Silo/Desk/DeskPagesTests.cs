@@ -1,8 +1,15 @@
+using System.Text;
+using Microsoft.AspNetCore.Http;
 using OrleansPim.Client;
+using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Pages;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Desk.Customers;
+using OrleansPim.Silo.Desk.Frame;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Browser;
 
 namespace OrleansPim.Tests.Silo.Desk;
@@ -28,6 +35,21 @@ public sealed class DeskPagesTests(DeskNode desk) : IClassFixture<DeskNode>
         Assert.Equal(("/desk/nora", "/desk/jonas"), (both.Link("Nora Lindgren"), both.Link("<i>Jonas</i>")));
         foreach (var text in (string[])["Zebedäus", "???"])
             Assert.Contains("No customers match", (await browser.PressAsync(search, "Search", ("q", text))).Text, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(10, "in about 1 minute."), InlineData(130, "in about 3 minutes.")]
+    public async Task Incomplete_search_gives_the_time_until_all_customers_can_be_searched(int seconds, string expected)
+    {
+        using var body = new MemoryStream();
+        var http = new DefaultHttpContext { RequestServices = desk.Node.Node.Services, Response = { Body = body } };
+        http.Features.Set(Caller.WithNodeToken);
+        var visit = new DeskVisit(http);
+        var found = new SearchResult([], HasMore: false, IsComplete: false, Searched: 12_000);
+        var searched = new Searched("Nora", found, Helped: null, Limit: 20, TimeSpan.FromSeconds(seconds));
+
+        await new PageResult(typeof(SearchPage), visit.WordsFor(null), visit, searched).ExecuteAsync(http);
+
+        Assert.Contains($"All customers can be searched {expected}", Encoding.UTF8.GetString(body.ToArray()), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -40,6 +40,25 @@ public sealed class CatchUpReportTests
     public void A_run_that_a_stop_cut_short_fails(int unexamined, bool succeeds) =>
         Assert.Equal(succeeds, VaultCommands.JudgeRun(Report with { Unexamined = unexamined }) == ExitCode.Ok);
 
+    [Fact]
+    public void The_lag_is_not_explained_while_ledgers_cannot_be_read()
+    {
+        var finding = Find("vault-behind", Facts with { Unexamined = 120_000, Postponed = 256 });
+        var report = Report with { Postponed = new Dictionary<string, string> { ["ann"] = "No quorum." } };
+
+        Assert.DoesNotContain("New changes", finding.Sentence, StringComparison.Ordinal);
+        Assert.Null(VaultText.CatchUp(report));
+    }
+
+    [Theory, InlineData(true, 2, true), InlineData(true, 0, false), InlineData(false, 2, false)]
+    public void An_operators_run_continues_after_damage_but_not_in_an_outage(bool hasMore, int unexamined, bool continues)
+    {
+        var askedAt = DateTimeOffset.UnixEpoch;
+        var state = new VaultState(CompleteAt: askedAt) { HasMore = hasMore, Unexamined = unexamined };
+
+        Assert.Equal(continues, state.NeedsAnotherRun(askedAt));
+    }
+
     private static HealthFinding Find(string kind, BackupFacts facts) =>
         Assert.Single(Adviser.Judge(StatusViews.Healthy with { Vault = facts }), one => one.Kind == kind);
 }
