@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using NodaTime;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Changes;
@@ -41,13 +42,13 @@ public sealed class DeskPagesTests(DeskNode desk) : IClassFixture<DeskNode>
     public async Task Incomplete_search_gives_the_time_until_all_customers_can_be_searched(int seconds, string expected)
     {
         using var body = new MemoryStream();
-        var http = new DefaultHttpContext { RequestServices = desk.Node.Node.Services, Response = { Body = body } };
+        var http = new DefaultHttpContext { Response = { Body = body } };
         http.Features.Set(Caller.WithNodeToken);
-        var visit = new DeskVisit(http);
+        var words = new Vocabulary(typeof(SearchPage).Assembly).For(Language.English, DateTimeZone.Utc, DateTimeOffset.UnixEpoch);
         var found = new SearchResult([], HasMore: false, IsComplete: false, Searched: 12_000);
         var searched = new Searched("Nora", found, Helped: null, Limit: 20, TimeSpan.FromSeconds(seconds));
 
-        await new PageResult(typeof(SearchPage), visit.WordsFor(null), visit, searched).ExecuteAsync(http);
+        await new PageResult(typeof(SearchPage), words, new DeskVisit(http), searched).ExecuteAsync(http);
 
         Assert.Contains($"All customers can be searched {expected}", Encoding.UTF8.GetString(body.ToArray()), StringComparison.Ordinal);
     }
