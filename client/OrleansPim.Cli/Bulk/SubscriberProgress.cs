@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansPim.Cli.Output;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
@@ -8,13 +9,15 @@ namespace OrleansPim.Cli.Bulk;
 /// <remarks>It prints to standard error if that is a terminal, so the result can go into a file. Work that ends within a second prints nothing.</remarks>
 internal sealed class SubscriberProgress(AdministrationClient client, CliEnvironment environment)
 {
+    private const string Checked = "Subscribers checked";
+
     private static readonly TimeSpan FirstGap = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestGap = TimeSpan.FromSeconds(30);
 
+    private readonly ObservedPace _pace = new(environment.Time);
+    private readonly HashSet<string> _found = new(StringComparer.Ordinal);
     private long _shownAt = environment.Time.GetTimestamp();
     private TimeSpan _gap = FirstGap;
-    private (long At, long Done)? _first;
-    private (long At, long Waiting) _mostWaiting;
 
     private bool IsDue => environment.ShowsProgress && environment.Time.GetElapsedTime(_shownAt) >= _gap;
 
@@ -32,7 +35,7 @@ internal sealed class SubscriberProgress(AdministrationClient client, CliEnviron
             var (count, after) = describe(page);
             done += count;
             if (after is not null)
-                await ShowAsync("Subscribers checked", done, cancellationToken).ConfigureAwait(false);
+                await ShowAsync(Checked, done, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -50,8 +53,28 @@ internal sealed class SubscriberProgress(AdministrationClient client, CliEnviron
     /// <summary>Waits for a call during which the node updates its index of the subscribers.</summary>
     public Task<T> FollowIndexAsync<T>(Task<T> call, CancellationToken cancellationToken) => FollowAsync(call, ShowIndexAsync, cancellationToken);
 
-    /// <summary>Waits for a call that runs a backup.</summary>
-    public Task<T> FollowBackupAsync<T>(Task<T> call, CancellationToken cancellationToken) => FollowAsync(call, ShowBackupAsync, cancellationToken);
+    /// <summary>Waits for a call that runs a backup or waits for one.</summary>
+    public Task<T> FollowBackupAsync<T>(Task<T> call, CancellationToken cancellationToken) =>
+        FollowAsync(call, stop => ShowVaultAsync(vault => vault.Progress, stop), cancellationToken);
+
+    /// <summary>Waits for a call that restores subscribers from the vault.</summary>
+    public Task<T> FollowRestoreAsync<T>(Task<T> call, CancellationToken cancellationToken) =>
+        FollowAsync(call, stop => ShowVaultAsync(vault => vault.ReadProgress, stop), cancellationToken);
+
+    /// <summary>Waits for the work on one page of <see cref="ListAsync"/>.</summary>
+    /// <param name="work">The work.</param>
+    /// <param name="countDone">Returns the subscribers that are done, with those of the earlier pages.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    public Task<T> FollowPageAsync<T>(Task<T> work, Func<long> countDone, CancellationToken cancellationToken) =>
+        FollowAsync(work, stop => ShowAsync(Checked, countDone(), stop), cancellationToken);
+
+    /// <summary>Shows the matches of an incomplete search that have not been shown yet.</summary>
+    public async Task ShowMatchesAsync(SearchResult result)
+    {
+        List<string> ids = [.. result.Subscribers.Select(subscriber => subscriber.Id).Where(_found.Add)];
+        if (environment.ShowsProgress && ids.Count > 0)
+            await environment.Error.WriteLineAsync($"Found so far: {string.Join(", ", ids)}").ConfigureAwait(false);
+    }
 
     /// <summary>Shows the progress of the node's index.</summary>
     /// <returns>The subscribers that the running update has read; <see langword="null"/> if none runs, or the node does not tell.</returns>
@@ -90,35 +113,21 @@ internal sealed class SubscriberProgress(AdministrationClient client, CliEnviron
         return await call.ConfigureAwait(false);
     }
 
-    private async Task ShowBackupAsync(CancellationToken cancellationToken)
+    private async Task ShowVaultAsync(Func<VaultReport, string?> describe, CancellationToken cancellationToken)
     {
         if (!IsDue)
             return;
         var vault = await TryAsync(client.GetVaultAsync(cancellationToken)).ConfigureAwait(false);
-        var waiting = vault is null ? 0 : vault.WaitingForPhotos + vault.Unchecked;
-        var photos = waiting == 0 ? string.Empty : $" Subscribers whose photos are done: {DescribePhotos(waiting)}.";
-        await PrintAsync((vault?.Progress ?? "The backup is running.") + photos).ConfigureAwait(false);
-    }
-
-    // The node reports only the remainder, so the progress counts from the largest one.
-    private string DescribePhotos(long waiting)
-    {
-        if (waiting > _mostWaiting.Waiting)
-            _mostWaiting = (environment.Time.GetTimestamp(), waiting);
-        var (since, most) = _mostWaiting;
-        return TimeLeft.Describe(most - waiting, most, environment.Time.GetElapsedTime(since));
+        var text = vault is null ? null : describe(vault);
+        await PrintAsync(text ?? "Waiting for the node.").ConfigureAwait(false);
     }
 
     private async Task ShowAsync(string label, long done, CancellationToken cancellationToken)
     {
-        var now = environment.Time.GetTimestamp();
-        if (_first is not { } first || done < first.Done)
-            _first = first = (now, done);
+        var pace = _pace.Observe(done);
         if (!IsDue)
             return;
         var status = await TryAsync(client.GetRegionsAsync(cancellationToken)).ConfigureAwait(false);
-        var seconds = environment.Time.GetElapsedTime(first.At, now).TotalSeconds;
-        var pace = seconds > 0 ? (done - first.Done) / seconds : 0;
         await PrintAsync($"{label}: {TimeLeft.Describe(done, status?.Room?.Census?.Subscribers, pace)}.").ConfigureAwait(false);
     }
 

@@ -32,10 +32,13 @@ internal static class FindCommand
         context.SetAction(
             command,
             ConnectionOptions.Timeout,
-            (client, parsed, _, cancellationToken) => WaitAsync(
-                () => client.FindSubscribersAsync(string.Join(' ', parsed.GetRequiredValue(text)), parsed.GetValue(limit), cancellationToken),
-                context.NewProgress(client),
-                context.Environment.Time,
+            (client, parsed, _, cancellationToken) => Watch.ExplainCancellationAsync(
+                WaitAsync(
+                    () => client.FindSubscribersAsync(string.Join(' ', parsed.GetRequiredValue(text)), parsed.GetValue(limit), cancellationToken),
+                    context.NewProgress(client),
+                    context.Environment.Time,
+                    cancellationToken),
+                "The node continues to update its list of subscribers, so a later search waits less.",
                 cancellationToken),
             Print,
             static result => !result.IsComplete ? ExitCode.Unavailable : result.Subscribers.Count == 0 ? ExitCode.NotFound : ExitCode.Ok);
@@ -50,6 +53,7 @@ internal static class FindCommand
         var (mostSearched, lastRead, restarts) = (result.Searched, 0L, 0);
         for (var stalls = 0; !result.IsComplete && stalls < MaximumStalls;)
         {
+            await progress.ShowMatchesAsync(result).ConfigureAwait(false);
             var read = await progress.ShowIndexAsync(cancellationToken).ConfigureAwait(false) ?? 0;
             await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
             result = await find().ConfigureAwait(false);

@@ -71,12 +71,9 @@ internal static class GarbageCommand
     {
         var kinds = new SortedDictionary<string, GarbageKind>(StringComparer.Ordinal);
         var subscribers = 0L;
-        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
         await foreach (var (ids, _) in progress.ListAsync(SubscriberList.DefaultLimit, cancellationToken))
         {
-            var reports = new GarbageReport[ids.Count];
-            await Parallel.ForAsync(0, ids.Count, options, async (index, stop) => reports[index] = await client.FindGarbageAsync(ids[index], stop));
-            subscribers += ids.Count;
+            var reports = await progress.FollowPageAsync(FindAllAsync(ids), () => Interlocked.Read(ref subscribers), cancellationToken).ConfigureAwait(false);
             foreach (var kind in reports.SelectMany(report => report.Kinds))
             {
                 var before = kinds.GetValueOrDefault(kind.Kind) ?? kind with { Blobs = 0, Bytes = 0 };
@@ -85,6 +82,18 @@ internal static class GarbageCommand
         }
 
         return new GarbageCount(subscribers, [.. kinds.Values]);
+
+        async Task<GarbageReport[]> FindAllAsync(IReadOnlyList<string> ids)
+        {
+            var reports = new GarbageReport[ids.Count];
+            var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
+            await Parallel.ForAsync(0, ids.Count, options, async (index, stop) =>
+            {
+                reports[index] = await client.FindGarbageAsync(ids[index], stop).ConfigureAwait(false);
+                Interlocked.Increment(ref subscribers);
+            }).ConfigureAwait(false);
+            return reports;
+        }
     }
 
     private static void Print(Printer printer, GarbageCount count)

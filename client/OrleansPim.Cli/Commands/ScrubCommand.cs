@@ -66,18 +66,11 @@ internal static class ScrubCommand
 
     /// <summary>Waits for the end of a running scrub.</summary>
     /// <exception cref="CliException">The wait was cancelled, which does not stop the scrub.</exception>
-    public static async Task<ScrubReport> FollowAsync(AdministrationClient client, Printer? printer, ScrubReport begun, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await Watch.UntilAsync(printer, begun, client.GetScrubAsync, static report => !report.IsRunning, Describe, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            throw new CliException(ExitCode.Failed, "The scrub continues in the node. While it runs, pim scrub follows it; later, that starts another.");
-        }
-    }
+    public static Task<ScrubReport> FollowAsync(AdministrationClient client, Printer? printer, ScrubReport begun, CancellationToken cancellationToken) =>
+        Watch.ExplainCancellationAsync(
+            Watch.UntilAsync(printer, begun, client.GetScrubAsync, static report => !report.IsRunning, Describe, cancellationToken),
+            "The scrub continues in the node. While it runs, pim scrub follows it; later, that starts another.",
+            cancellationToken);
 
     private static void Print(Printer printer, ScrubReport report)
     {

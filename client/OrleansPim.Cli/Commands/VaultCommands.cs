@@ -22,8 +22,10 @@ internal static class VaultCommands
         context.SetAction(
             run,
             Timeout,
-            (client, parsed, _, cancellationToken) =>
+            (client, parsed, _, cancellationToken) => Watch.ExplainCancellationAsync(
                 context.NewProgress(client).FollowBackupAsync(client.RunVaultAsync(parsed.GetValue(mayBegin), cancellationToken), cancellationToken),
+                "The backup continues in the node. pim vault status shows its progress.",
+                cancellationToken),
             Print,
             JudgeRun);
         var status = new Command("status", "Show the backup's lag, contents and problems. Exits with 1 if it lists a problem or no run has completed yet.");
@@ -58,7 +60,7 @@ internal static class VaultCommands
                 $"The backup is complete up to {complete.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, {VaultText.Duration(report.SecondsBehind)} ago.")
             : $"NOT COMPLETE: no backup run has completed since the process started {VaultText.Duration(report.SecondsBehind)} ago. "
                 + (report is { Error: null, Postponed.Count: 0 }
-                    ? "The first run has not finished yet. To wait for a complete run: pim vault run"
+                    ? "To wait for a complete run: pim vault run"
                     : "The cause is below. After fixing it, run pim vault run"));
         if (report.Progress is not null)
             printer.Line(report.Progress);

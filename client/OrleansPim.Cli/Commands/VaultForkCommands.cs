@@ -25,7 +25,8 @@ internal static class VaultForkCommands
         context.SetAction(
             command,
             Timeout,
-            (client, parsed, _, cancellationToken) => CollectAsync(client, parsed.GetValue(id), cancellationToken),
+            (client, parsed, _, cancellationToken) =>
+                context.NewProgress(client).FollowBackupAsync(CollectAsync(client, parsed.GetValue(id), cancellationToken), cancellationToken),
             Print,
             static forks => forks.Count == 0 ? ExitCode.Ok : ExitCode.Failed);
         return command;

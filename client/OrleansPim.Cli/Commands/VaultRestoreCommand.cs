@@ -191,7 +191,8 @@ internal sealed class VaultRestoreCommand
         using (http)
         {
             var isDryRun = parsed.GetValue(_dryRun);
-            var report = await client.RestoreFromVaultAsync(id, OrderOf(parsed), cancellationToken).ConfigureAwait(false);
+            var restore = client.RestoreFromVaultAsync(id, OrderOf(parsed), cancellationToken);
+            var report = await _context.NewProgress(client).FollowRestoreAsync(restore, cancellationToken).ConfigureAwait(false);
             var printer = _context.NewPrinter();
             if (_context.IsJson(parsed))
                 printer.Json(report);

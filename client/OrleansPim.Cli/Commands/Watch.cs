@@ -7,6 +7,20 @@ internal static class Watch
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>Waits for work that continues in the node if the wait is canceled, and says so then.</summary>
+    /// <exception cref="CliException">The wait was canceled.</exception>
+    public static async Task<T> ExplainCancellationAsync<T>(Task<T> wait, string explanation, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await wait.ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            throw new CliException(ExitCode.Failed, explanation);
+        }
+    }
+
     /// <summary>Waits until it is over; stopping the wait does not stop the node.</summary>
     /// <param name="printer">Where to show it; <see langword="null"/> for nowhere.</param>
     /// <param name="first">The first report.</param>

@@ -31,15 +31,16 @@ internal sealed class Printer
     /// <summary>Shows a progress bar during an operation, which reports the amount done, the total and a description through a callback.</summary>
     public Task<T> WatchAsync<T>(string title, Func<Action<long, long, string>, Task<T>> work) => _console.Progress()
         .AutoClear(true)
-        .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn(), new SpinnerColumn())
+        .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new SpinnerColumn())
         .StartAsync(progress =>
         {
             var bar = progress.AddTask(Markup.Escape(title));
+            var label = new ProgressLabel(TimeProvider.System);
             return work((done, total, text) =>
             {
                 bar.MaxValue = Math.Max(1, total);
                 bar.Value = done;
-                bar.Description = Markup.Escape(text);
+                bar.Description = Markup.Escape(label.Describe(done, total, text));
             });
         });
 

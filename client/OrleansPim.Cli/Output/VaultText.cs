@@ -65,7 +65,13 @@ internal static class VaultText
     };
 
     private static string?[] FindSummary(VaultReport report) =>
-        [Describe(report), CatchUp(report), Rehearsals(report), report.SecondsToRestore is null ? null : RestoreTime(report)];
+    [
+        Describe(report),
+        CatchUp(report),
+        report.Unexamined > 0 ? report.Progress : null,
+        Rehearsals(report),
+        report.SecondsToRestore is null ? null : RestoreTime(report),
+    ];
 
     private static string Describe(VaultReport report)
     {

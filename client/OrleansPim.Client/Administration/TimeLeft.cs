@@ -16,11 +16,14 @@ internal static class TimeLeft
         var share = string.Create(CultureInfo.InvariantCulture, $"{done:N0} of about {whole:N0}");
         if (perSecond <= 0)
             return share;
-        return $"{share}; about {RestoreProgress.Describe(Of(whole - done, perSecond))} left";
+        return $"{share}; {DescribeRest(whole - done, perSecond)}";
     }
 
     /// <summary>The same, for work that has taken some time so far.</summary>
     public static string Describe(long done, long? total, TimeSpan elapsed) => Describe(done, total, PaceOf(done, elapsed));
+
+    /// <summary>Returns a text such as "about 5 min left", for the amount that is left and a pace above 0.</summary>
+    public static string DescribeRest(long rest, double perSecond) => $"about {RestoreProgress.Describe(Of(rest, perSecond))} left";
 
     /// <summary>Returns the time left; <see langword="null"/> if the total or the pace is unknown.</summary>
     public static TimeSpan? Estimate(long done, long? total, TimeSpan elapsed)

@@ -43,8 +43,11 @@ public sealed record VaultReport(
     /// </summary>
     public int Unexamined { get; init; }
 
-    /// <summary>Gets a sentence on the progress and the time left of a running backup, or <see langword="null"/>.</summary>
+    /// <summary>Gets a text on the progress and the time left of a running backup or inspection of a fork, or <see langword="null"/>.</summary>
     public string? Progress { get; init; }
+
+    /// <summary>Gets the same for the latest restore of selected subscribers while it reads the vault, or <see langword="null"/>.</summary>
+    public string? ReadProgress { get; init; }
 
     /// <summary>Gets whether the vault's location is empty or gone. <see cref="Error"/> gives the next step.</summary>
     public bool Gone { get; init; }

@@ -2,6 +2,7 @@ using OrleansPim.Vault.History;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Checkpoints;
@@ -26,6 +27,9 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace sc
 
     /// <summary>The temporary storage for the names of the packs and chunks.</summary>
     public ScratchSpace Scratch => scratch;
+
+    /// <inheritdoc cref="IndexScope.Progress"/>
+    public WorkProgress? Progress { get; init; }
 
     /// <summary>Reads the index at a start. Packs whose keys are lost count as damaged, so that their data is backed up again.</summary>
     /// <inheritdoc cref="ReadAsync"/>
@@ -107,7 +111,7 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace sc
         if (await checkpoint.TryLoadAsync(store, scratch, cancellationToken) is not { } tips)
             return null;
         var scope = new IndexScope { Scratch = scratch, Tips = tips, CoveredThrough = checkpoint.Through, RejectedRuns = _rejectedRuns };
-        var index = await VaultIndex.ReadAsync(store, known, scope, cancellationToken);
+        var index = await VaultIndex.ReadAsync(store, known, scope with { Progress = Progress }, cancellationToken);
         if (tips.IsExact && checkpoint.Matches(index.Packs))
             return index;
         index.Dispose();
@@ -120,7 +124,7 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace sc
     {
         for (var tips = new VaultTips(scratch: scratch); ; tips = new VaultTips(tips, scratch))
         {
-            var index = await VaultIndex.ReadAsync(store, known, scope with { Scratch = scratch, Tips = tips }, cancellationToken);
+            var index = await VaultIndex.ReadAsync(store, known, scope with { Scratch = scratch, Tips = tips, Progress = Progress }, cancellationToken);
             if (tips.IsExact)
                 return index;
             index.Dispose();

@@ -1,5 +1,6 @@
 using OrleansPim.Vault.History;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Index;
@@ -21,6 +22,9 @@ internal sealed record IndexScope
 
     /// <summary>Receives all packs of each day, usable or not, after <see cref="OnPack"/> has had the usable ones.</summary>
     public Func<IReadOnlyList<Pack>, Task> OnDay { get; init; } = static _ => Task.CompletedTask;
+
+    /// <summary>Counts the packs whose footers are read, one day at a time.</summary>
+    public WorkProgress? Progress { get; init; }
 
     /// <summary>The path of the last pack whose pieces are not needed, or <see langword="null"/> if all are.</summary>
     public string? CoveredThrough { get; init; }

@@ -127,7 +127,9 @@ internal sealed class VaultIndex : IDisposable
             }
             else
             {
+                _scope.Progress?.Begin(FormattableString.Invariant($"Reading the packs of {PackFiles.DayOf(day[0].Name.Time):yyyy-MM-dd}"), packs.Count);
                 await NewScan(reader, IsCovered(day[^1]) ? tables : lists).RunAsync(packs, day, static _ => Task.CompletedTask, cancellationToken);
+                _scope.Progress?.End();
                 unusable.UnionWith(day.Select(pack => pack.Name).Except(Packs.From(first).Select(pack => pack.Name)));
             }
 
@@ -164,6 +166,7 @@ internal sealed class VaultIndex : IDisposable
         WholeLength = 0,
         Lists = lists,
         ToleratesDeletion = true,
+        Progress = _scope.Progress,
         OnUsable = Add,
         Refuses = pack => pack.Footer.Pieces.Any(NeedsLostKey)
             ? LostKeys.Describe(pack.Name, pack.Footer.Pieces.Where(NeedsLostKey).Select(piece => piece.Subscriber))

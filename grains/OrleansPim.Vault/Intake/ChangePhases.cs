@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Vault.Reporting;
 
 namespace OrleansPim.Vault.Intake;
 
@@ -7,23 +8,20 @@ namespace OrleansPim.Vault.Intake;
 /// <param name="target">The regions, and the vault.</param>
 /// <param name="heads">Learns which ledgers are done.</param>
 /// <param name="postponed">The run's unreadable ledgers, with the reasons.</param>
-/// <param name="time">The clock.</param>
-/// <remarks>Not thread-safe, except for <see cref="Progress"/>.</remarks>
-internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedDictionary<string, string> postponed, TimeProvider time)
+/// <param name="progress">Receives the counts of both phases.</param>
+/// <remarks>Not thread-safe.</remarks>
+internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedDictionary<string, string> postponed, BackupProgress progress)
 {
     /// <summary>The ledgers that the catch-up examines between two checks of its time.</summary>
     private const int BatchLength = 256;
 
-    private volatile RunProgress _progress = new(time.GetTimestamp(), Done: 0, Total: 0);
+    private const string CatchUpLabel = "Subscribers compared with the vault";
 
     /// <summary>Backs up one ledger, or postpones it.</summary>
     public required Func<LedgerId, CancellationToken, Task> TakeAsync { get; init; }
 
     /// <summary>Called for a ledger whose head shows that the vault has its whole history.</summary>
     public required Action<LedgerId> OnBackedUp { get; init; }
-
-    /// <summary>The progress of the current phase.</summary>
-    public RunProgress Progress => _progress;
 
     /// <summary>Whether the catch-up ended because most reads of a batch failed.</summary>
     public bool HasMetOutage { get; private set; }
@@ -39,9 +37,10 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
         // Until it is examined, a ledger with a fork in the vault would be reported as having abandoned that fork.
         var byUrgency = changes.ToLookup(change => change.IsUrgent || HasFork(change.Ledger), change => change.Ledger);
         List<LedgerId> urgent = [.. byUrgency[true]];
-        StartProgress(urgent.Count);
-        await TakeAllAsync(urgent, cancellationToken);
+        progress.Run.Continue("Changed subscribers backed up", urgent.Count);
+        await TakeAllAsync(urgent, progress.Run, cancellationToken);
         await FinishAsync(urgent, cancellationToken);
+        progress.Run.End();
         var unexamined = await CatchUpAsync([.. byUrgency[false]], limits.StartCatchUp(), cancellationToken);
         if (target.Tips.IsExact || HasMetOutage)
             return unexamined;
@@ -55,14 +54,14 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
     // Returns the ledgers that it did not reach. It always takes the first, so that every run makes progress.
     private async Task<List<LedgerId>> CatchUpAsync(List<LedgerId> ledgers, Func<bool> isTimeUp, CancellationToken cancellationToken)
     {
-        StartProgress(ledgers.Count);
+        progress.CatchUp.Continue(CatchUpLabel, ledgers.Count);
         var examined = 0;
         foreach (var batch in ledgers.TakeWhile((_, index) => index == 0 || !isTimeUp()).Chunk(BatchLength))
         {
             var earlierFailures = postponed.Count;
             var changed = await FindChangedAsync(batch, cancellationToken);
-            AddProgress(batch.Length - changed.Count);
-            await TakeAllAsync(changed, cancellationToken);
+            progress.CatchUp.Add(batch.Length - changed.Count);
+            await TakeAllAsync(changed, progress.CatchUp, cancellationToken);
             examined += batch.Length;
 
             // Postponed ledgers become urgent, so a short outage must not postpone all of them.
@@ -72,6 +71,7 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
         }
 
         await FinishAsync(ledgers.Take(examined), cancellationToken);
+        progress.CatchUp.Continue(CatchUpLabel, ledgers.Count - examined);
         return ledgers[examined..];
     }
 
@@ -98,14 +98,14 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
         }
     }
 
-    private Task TakeAllAsync(List<LedgerId> ledgers, CancellationToken cancellationToken)
+    private Task TakeAllAsync(List<LedgerId> ledgers, WorkProgress phase, CancellationToken cancellationToken)
     {
         return LedgerLoop.BackUpEachAsync(ledgers, TakeOneAsync, cancellationToken);
 
         async ValueTask TakeOneAsync(LedgerId ledger, CancellationToken stop)
         {
             await TakeAsync(ledger, stop);
-            AddProgress(1);
+            phase.Add(1);
         }
     }
 
@@ -122,14 +122,4 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
                 heads.Take(ledger);
         }
     }
-
-    private void StartProgress(int total) => _progress = new RunProgress(time.GetTimestamp(), Done: 0, total);
-
-    private void AddProgress(int done) => _progress = _progress with { Done = _progress.Done + done };
 }
-
-/// <summary>How many of the changed ledgers a run has examined.</summary>
-/// <param name="StartedAt">The timestamp at which it began with them.</param>
-/// <param name="Done">The number so far.</param>
-/// <param name="Total">The number of changed ledgers.</param>
-internal sealed record RunProgress(long StartedAt, int Done, int Total);

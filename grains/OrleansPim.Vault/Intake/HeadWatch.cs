@@ -23,6 +23,9 @@ internal sealed class HeadWatch
     // The stores whose last listing was complete. Only in these does a new version show a recent change.
     private HashSet<(RegionName, StoreIncarnation)> _current = [];
 
+    /// <summary>Receives the number of heads on each page of a listing.</summary>
+    public Action<int>? OnListed { get; init; }
+
     /// <summary>Lists all heads.</summary>
     /// <returns>The changed heads, the last modified first if the stores tell. They count as changed until <see cref="Take"/>.</returns>
     /// <exception cref="QuorumUnavailableException">Too few regions could be listed.</exception>
@@ -87,6 +90,7 @@ internal sealed class HeadWatch
         var open = _open.GetAlternateLookup<ReadOnlySpan<char>>();
         await foreach (var page in LedgerListing.ReadPagesAsync(settings, region, LedgerKeys.HeadPrefix, cancellationToken))
         {
+            OnListed?.Invoke(page.Blobs.Count);
             foreach (var head in page.Blobs)
             {
                 var ledger = head.Key.Value.AsSpan(LedgerKeys.HeadPrefix.Length);

@@ -1,6 +1,7 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.History;
+using OrleansPim.Vault.Reporting;
 
 namespace OrleansPim.Vault.Intake;
 
@@ -9,10 +10,12 @@ namespace OrleansPim.Vault.Intake;
 /// A run has three phases, and writes its packs after each. The two <see cref="ChangePhases"/> back up the changed ledgers as far as their first new photo.
 /// The third works on the <see cref="PhotoBacklog"/> until its time is up. Not thread-safe.
 /// </remarks>
-internal sealed class LedgerBackups(TimeProvider time)
+internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
 {
     /// <summary>The chunks of a ledger's first turn in the backlog, which are enough for the photos of an ordinary day.</summary>
     private const int FirstTurnChunks = 64;
+
+    private const string PhotosLabel = "Subscribers whose photos are done";
 
     /// <summary>The least time between two checks of all ledgers that restore tests cause.</summary>
     private static readonly TimeSpan SearchInterval = TimeSpan.FromDays(1);
@@ -20,11 +23,10 @@ internal sealed class LedgerBackups(TimeProvider time)
     private readonly SortedSet<string> _forked = new(StringComparer.Ordinal);
     private readonly PendingContent _pending = new();
     private readonly PhotoBacklog _backlog = new();
-    private readonly HeadWatch _heads = new();
+    private readonly HeadWatch _heads = new() { OnListed = heads => progress.Run.Add(heads) };
 
     // The subscribers for which a restore test found data missing. The value is true until a run has backed that data up again.
     private readonly Dictionary<LedgerId, bool> _missing = [];
-    private volatile ChangePhases? _changes;
     private bool _checksAll;
     private DateTimeOffset _searchedAt = DateTimeOffset.MinValue;
 
@@ -36,9 +38,6 @@ internal sealed class LedgerBackups(TimeProvider time)
 
     /// <summary>The subscribers whose backup the last run did not finish: they were postponed or not reached, or wait for their photos.</summary>
     public IReadOnlySet<string> Unfinished { get; private set; } = new HashSet<string>();
-
-    /// <summary>The progress of the first or second phase; <see langword="null"/> at other times. Any thread may read it.</summary>
-    public RunProgress? Progress => _changes?.Progress;
 
     /// <summary>Makes the next runs examine all ledgers, and check their earlier content too.</summary>
     public void CheckAll()
@@ -59,10 +58,12 @@ internal sealed class LedgerBackups(TimeProvider time)
         var postponed = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var ledger in _pending.FindDue(target.Regions.Regions, startedAt))
             _heads.Expedite(ledger);
-        var changes = await _heads.FindAsync(target.Regions, cancellationToken);
+        var changes = await ListAsync(target, cancellationToken);
         AddDueChecks(changes);
         var (unexamined, hasMetOutage) = await TakeChangesAsync(target, changes, limits, postponed, cancellationToken);
+        progress.Photos.Continue(PhotosLabel, _backlog.Count);
         var hasMorePhotos = await TakeBacklogAsync(target, limits.StartPhotos(), postponed, cancellationToken);
+        progress.Photos.Continue(PhotosLabel, _backlog.Count);
 
         if (postponed.Count == 0 && unexamined.Count == 0)
             _completeAt = startedAt;
@@ -112,6 +113,15 @@ internal sealed class LedgerBackups(TimeProvider time)
         return found.Count > 0;
     }
 
+    private async Task<IReadOnlyList<HeadChange>> ListAsync(BackupTarget target, CancellationToken cancellationToken)
+    {
+        var copies = (long)target.Tips.Subscribers.Count * target.Regions.Regions.Regions.Count(region => region.Standing.HasVote);
+        progress.Run.Begin("Listing the ledgers in all regions", copies);
+        var changes = await _heads.FindAsync(target.Regions, cancellationToken);
+        progress.Run.End();
+        return changes;
+    }
+
     // From here on the backlog remembers the checks, whatever becomes of this run.
     private void AddDueChecks(IReadOnlyList<HeadChange> changes)
     {
@@ -130,16 +140,9 @@ internal sealed class LedgerBackups(TimeProvider time)
         BackupTarget target, IReadOnlyList<HeadChange> changes, RunLimits limits, SortedDictionary<string, string> postponed,
         CancellationToken cancellationToken)
     {
-        _changes = new ChangePhases(target, _heads, postponed, time) { TakeAsync = TakeAsync, OnBackedUp = ledger => _forked.Remove(ledger.Value) };
-        try
-        {
-            var unexamined = await _changes.RunAsync(changes, limits, cancellationToken);
-            return (unexamined, _changes.HasMetOutage);
-        }
-        finally
-        {
-            _changes = null;
-        }
+        var phases = new ChangePhases(target, _heads, postponed, progress) { TakeAsync = TakeAsync, OnBackedUp = ledger => _forked.Remove(ledger.Value) };
+        var unexamined = await phases.RunAsync(changes, limits, cancellationToken);
+        return (unexamined, phases.HasMetOutage);
 
         async Task TakeAsync(LedgerId ledger, CancellationToken stop)
         {
@@ -194,9 +197,14 @@ internal sealed class LedgerBackups(TimeProvider time)
             if (failure is not null)
                 postponed.Add(ledger.Value, failure);
             if (failure is null && !intake.IsCut)
+            {
                 finished.Add(ledger);
+                progress.Photos.Add(1);
+            }
             else
+            {
                 _backlog.Requeue(ledger);
+            }
         }
     }
 

@@ -11,6 +11,9 @@ internal sealed class PhotoBacklog
 
     public IEnumerable<LedgerId> Ledgers => _items.Keys;
 
+    /// <summary>The number of those ledgers.</summary>
+    public int Count => _items.Count;
+
     /// <summary>The subscribers whose newer entries wait for their photos.</summary>
     public IEnumerable<string> Waiting => _items.Where(pair => pair.Value.IsWaiting).Select(pair => pair.Key.Value);
 

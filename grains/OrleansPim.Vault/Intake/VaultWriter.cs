@@ -9,6 +9,7 @@ using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Pruning;
 using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Rehearsing;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Secrets;
 using OrleansPim.Vault.Storage;
 using OrleansPim.Vault.Verifying;
@@ -46,11 +47,14 @@ internal sealed class VaultWriter : IAsyncDisposable
     // Whether the write of a pack failed, and may have taken effect.
     private bool _isWriteUncertain;
 
-    private VaultWriter(LedgerSettings settings, IVaultStore store, KeyRing keys, TipsCache cache, VaultIndex index, PackRound round, PruningMarks prunings)
+    private VaultWriter(
+        LedgerSettings settings, IVaultStore store, KeyRing keys, TipsCache cache, VaultIndex index, PackRound round, PruningMarks prunings,
+        BackupProgress progress)
     {
         (_settings, _store, _keys, _cache, Index, _round, _excluded) = (settings, store, keys, cache, index, round, NamesOf(round));
         (_rehearsals, _prunings) = (new RehearsalRound(store, () => keys.Seals, cache.Scratch, settings.Time), prunings);
-        _ledgers = new LedgerBackups(settings.Time);
+        Progress = progress;
+        _ledgers = new LedgerBackups(settings.Time, progress);
         _verification = new SideTask<VerificationNote>(settings.Time);
         _listing = new SideTask<DailyListing>(settings.Time);
         if (_excluded.Count > 0 || index.Missing.Count > 0 || index.Damaged.Any(damage => index.Names(damage.Pack)))
@@ -93,8 +97,8 @@ internal sealed class VaultWriter : IAsyncDisposable
     /// <summary>The subscribers whose ledgers do not continue the vault's history.</summary>
     public IReadOnlyCollection<string> Forked => _ledgers.Forked;
 
-    /// <inheritdoc cref="LedgerBackups.Progress"/>
-    public RunProgress? Progress => _ledgers.Progress;
+    /// <summary>How far the backups have come. After a failed run, it is out of date until the next.</summary>
+    public BackupProgress Progress { get; }
 
     /// <summary>Opens a deployment's vault, or creates one if none exists.</summary>
     /// <exception cref="VaultRefusedException">It belongs to another deployment, or cannot be read by this release.</exception>
@@ -104,8 +108,14 @@ internal sealed class VaultWriter : IAsyncDisposable
 
     /// <summary>Opens or creates the vault, with a scratch space for the names of packs and chunks and for the sorting in restore tests.</summary>
     /// <inheritdoc cref="OpenAsync(LedgerSettings, IVaultStore, Guid, CancellationToken)"/>
+    public static Task<VaultWriter> OpenAsync(
+        LedgerSettings settings, IVaultStore store, Guid deployment, ScratchSpace scratch, CancellationToken cancellationToken) =>
+        OpenAsync(settings, store, deployment, scratch, new BackupProgress(settings.Time), cancellationToken);
+
+    /// <summary>The same, for a caller that shows the <see cref="Progress"/> while the vault is being opened.</summary>
+    /// <inheritdoc cref="OpenAsync(LedgerSettings, IVaultStore, Guid, CancellationToken)"/>
     public static async Task<VaultWriter> OpenAsync(
-        LedgerSettings settings, IVaultStore store, Guid deployment, ScratchSpace scratch, CancellationToken cancellationToken)
+        LedgerSettings settings, IVaultStore store, Guid deployment, ScratchSpace scratch, BackupProgress progress, CancellationToken cancellationToken)
     {
         var identity = await VaultIdentity.ReadAsync(store, cancellationToken)
             ?? await VaultIdentity.CreateAsync(store, deployment, settings.Time.GetUtcNow(), cancellationToken);
@@ -119,11 +129,12 @@ internal sealed class VaultWriter : IAsyncDisposable
         var keys = new KeyRing(store);
         await keys.SealAsync(settings.Time.GetUtcNow(), VaultSealing.ListTrusted(scratch), cancellationToken);
         var round = await PackRound.OpenAsync(store, keys.Seals, settings.Time, cancellationToken);
-        var (cache, prunings) = (new TipsCache(store, keys, scratch, settings.Time), new PruningMarks(store));
+        var cache = new TipsCache(store, keys, scratch, settings.Time) { Progress = progress.Run };
+        var prunings = new PruningMarks(store);
         await prunings.HasNewAsync(keys.Seals, cancellationToken);
         var index = await cache.OpenAsync(round.Damaged, cancellationToken);
         keys.Forget(index.Tips.EndedKeys);
-        var writer = new VaultWriter(settings, store, keys, cache, index, round, prunings);
+        var writer = new VaultWriter(settings, store, keys, cache, index, round, prunings, progress);
         try
         {
             var isUnchecked = await prunings.IsUncheckedAsync(index.ReplacedAt, keys.Seals, settings.Time.GetUtcNow(), cancellationToken);
@@ -249,6 +260,10 @@ internal sealed class VaultWriter : IAsyncDisposable
         await _rehearsals.DisposeAsync();
     }
 
+    /// <summary>Whether the runs so far have found a fork of a ledger, in the regions or in the vault. It may be called during a run.</summary>
+    public bool HasFork(LedgerId ledger) =>
+        _ledgers.Forked.Contains(ledger.Value) || Index.Tips.Subscribers.GetValueOrDefault(ledger.Value)?.ForkTip is not null;
+
     /// <summary>Finds where a subscriber's histories in the regions and in the vault diverge.</summary>
     /// <returns><see langword="null"/> if the subscriber has no fork, neither in the regions nor in the vault.</returns>
     /// <exception cref="ReplicationException">The regions cannot be read now.</exception>
@@ -257,7 +272,7 @@ internal sealed class VaultWriter : IAsyncDisposable
     {
         if (!HasFork(ledger))
             return null;
-        await using var reader = await VaultReader.OpenAsync(_store, [ledger.Value], cancellationToken);
+        await using var reader = await VaultReader.OpenAsync(_store, [ledger.Value], Progress.Run, cancellationToken);
         reader.Exclude(Index.Damaged);
         var diverges = _ledgers.Forked.Contains(ledger.Value);
         var inspection = new ForkInspection(ReadOnlyRegions.Of(_settings), new PackReader(_store, _keys)) { RegionsDiverge = diverges };
@@ -313,9 +328,6 @@ internal sealed class VaultWriter : IAsyncDisposable
         await AdoptAsync(await ServiceSecrets.FindKnownAsync(_store, _keys.Seals, Unsealed, cancellationToken), cancellationToken);
         _lookedAt = now;
     }
-
-    private bool HasFork(LedgerId ledger) =>
-        _ledgers.Forked.Contains(ledger.Value) || Index.Tips.Subscribers.GetValueOrDefault(ledger.Value)?.ForkTip is not null;
 
     private PackSink NewSink() => new(_store, Index, _keys, _settings.Time, _rehearsals.Add) { OnFailure = () => _isWriteUncertain = true };
 

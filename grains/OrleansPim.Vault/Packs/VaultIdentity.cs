@@ -54,7 +54,8 @@ internal sealed record VaultIdentity(int Format, Guid Deployment, DateTimeOffset
     /// <summary>Reads the identity of a vault that must exist.</summary>
     /// <inheritdoc cref="ReadAsync"/>
     public static async Task<VaultIdentity> RequireAsync(IVaultStore store, CancellationToken cancellationToken) =>
-        await ReadAsync(store, cancellationToken) ?? throw new VaultRefusedException($"{store.Place} is not a backup vault: it has no vault.json.");
+        await ReadAsync(store, cancellationToken) ?? throw new VaultRefusedException(
+            $"{store.Place} is not a backup vault: it has no vault.json. Check --vault, or the settings Pim__Vault__...");
 
     private static async Task<VaultIdentity?> FindAsync(IVaultStore store, CancellationToken cancellationToken)
     {

@@ -178,6 +178,7 @@ internal sealed class DeletionGuard(IPrunableVault vault, DateTimeOffset horizon
                 survey.RefuseNewDamage(reader.Findings);
                 foreach (var backup in range.Subscribers)
                 {
+                    survey.ReportReached(backup);
                     if (PieceCodec.Read(backup.Subscriber.Value, backup.Runs, backup.Packs.Find).ToList() is { Count: > 0 } pieces)
                         yield return pieces;
                 }

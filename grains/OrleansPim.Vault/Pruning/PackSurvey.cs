@@ -1,5 +1,6 @@
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Runs;
 using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Sorted.Format;
@@ -24,6 +25,9 @@ internal sealed class PackSurvey(VaultReader reader) : IAsyncDisposable
     private readonly HashSet<PackName> _replaced = [];
 
     public VaultReader Reader => reader;
+
+    /// <summary>Receives the progress of the survey, and of the later passes over the subscribers.</summary>
+    public WorkProgress? Progress { get; init; }
 
     /// <summary>Packs before this time are old. It is earlier than the pruning's horizon if the step cannot take all old packs.</summary>
     public DateTimeOffset Horizon { get; private set; }
@@ -64,6 +68,7 @@ internal sealed class PackSurvey(VaultReader reader) : IAsyncDisposable
     public async Task ReadAsync(DateTimeOffset horizon, DateTimeOffset from, int limit, CancellationToken cancellationToken)
     {
         Horizon = horizon;
+        Progress?.Begin("Reading the newest packs", _view.Listing.Days.Where(day => !_view.Runs.CandidatesOf(day).Any()).Sum(day => day.Count));
         foreach (var day in _view.Listing.Days)
         {
             var packs = await _view.Listing.ReadAsync(day, cancellationToken);
@@ -143,8 +148,12 @@ internal sealed class PackSurvey(VaultReader reader) : IAsyncDisposable
             throw Refuse(findings.Damaged.FirstOrDefault(damage => damage.Pack == pack) ?? new DamagedPackException(pack, "it could not be read", []));
     }
 
+    /// <summary>Reports that a pass over all subscribers has reached one of them.</summary>
+    public void ReportReached(SubscriberBackup backup) => Progress?.SetFraction((double)backup.Position / IdRange.Positions);
+
     /// <summary>Creates a scan of footers.</summary>
-    public PackScan NewScan(PackFindings findings) => new(reader.Packs, _view.Seals, _view.Identity.Deployment, findings) { MaximumCopy = 0, WholeLength = 0 };
+    public PackScan NewScan(PackFindings findings, WorkProgress? progress = null) =>
+        new(reader.Packs, _view.Seals, _view.Identity.Deployment, findings) { MaximumCopy = 0, WholeLength = 0, Progress = progress };
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -178,7 +187,7 @@ internal sealed class PackSurvey(VaultReader reader) : IAsyncDisposable
             run = run with { Manifest = null };
         var findings = new PackFindings(_view.Seals);
         run.Manifest?.AddTo(findings);
-        await NewScan(findings).RunAsync([.. run.UncoveredOf(packs)], packs, pieces => TakeAsync(pieces, cancellationToken), cancellationToken);
+        await NewScan(findings, Progress).RunAsync([.. run.UncoveredOf(packs)], packs, pieces => TakeAsync(pieces, cancellationToken), cancellationToken);
         _unusable.UnionWith(Parse(findings.Unusable));
         _damaged.AddRange(findings.Damaged);
         _named.UnionWith(Parse(findings.Named));

@@ -114,6 +114,7 @@ internal sealed class PruningSource(PackSurvey survey, IReadOnlySet<string> live
                 var milestones = parts.ToLookup(part => part.Subscriber, part => part.Payload, StringComparer.Ordinal);
                 foreach (var backup in read.Subscribers.Where(backup => range.Contains(backup.Position)))
                 {
+                    survey.ReportReached(backup);
                     var later = backup with { Runs = [.. milestones[backup.Subscriber.Value]], Packs = packs };
                     if (Parse(backup).FindAll(IsOld) is { Count: > 0 } old)
                         yield return [.. old, .. Parse(later).Where(stored => !IsOld(stored))];

@@ -4,6 +4,7 @@ using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Notes;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Storage;
 
@@ -68,6 +69,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
 
     private IReadOnlyList<string> _keptKeys = [];
     private DeletionGuard _guard = null!;
+    private int _subscribers;
 
     // The packs that this step has written, until the guard approves the deletion of those that they replace.
     private List<Pack> _unapproved = [];
@@ -80,6 +82,9 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
 
     /// <summary>What <see cref="RunAsync"/> has done so far. After a failure, it tells what was deleted before.</summary>
     public PruningResult Progress { get; private set; } = new(default);
+
+    /// <summary>The running part of <see cref="RunAsync"/>, for operators.</summary>
+    public WorkProgress Activity { get; } = new(time);
 
     /// <summary>The record of this pruning, which the caller stores once <see cref="RunAsync"/> has succeeded.</summary>
     public PruningNote Note => new(PruningNote.CurrentFormat, Progress.Horizon + retention, _keptKeys)
@@ -130,17 +135,20 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
 
     private async Task<PruningResult> RunStepsAsync(bool isDryRun, CancellationToken cancellationToken)
     {
+        Activity.Begin("Reading the keys", total: 0);
+
         // These fail if a recovery key is missing.
         var keys = new KeyRing(vault);
         await SheetExpiry.OpenFormerFilesAsync(vault, await VaultSeals.ReadAsync(vault, cancellationToken), cancellationToken);
-        var stepPacks = Limits.StepPacks + (Limits.StepPacksPerSubscriber * (await keys.ListAsync(cancellationToken)).Count);
+        _subscribers = (await keys.ListAsync(cancellationToken)).Count;
+        var stepPacks = Limits.StepPacks + (Limits.StepPacksPerSubscriber * _subscribers);
         var (from, erasedKeys) = (DateTimeOffset.MinValue, (List<string>?)null);
         while (true)
         {
             // Case 6: the new packs are dated before the listing.
             var now = time.GetUtcNow();
             var view = await VaultView.ReadAsync(vault, vault, Scratch, based: null, cancellationToken);
-            await using var survey = new PackSurvey(VaultReader.Of(view, keys, Scratch));
+            await using var survey = new PackSurvey(VaultReader.Of(view, keys, Scratch)) { Progress = Activity };
             await survey.ReadAsync(Progress.Horizon, from, stepPacks, cancellationToken);
             if (survey.Newest is { } newest)
                 await PruningClock.CheckAsync(vault, keys.Seals, newest, now, cancellationToken);
@@ -168,6 +176,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
     private async Task<IReadOnlySet<string>> DeleteKeysAsync(
         PackSurvey survey, VaultSeals seals, DateTimeOffset now, bool isDryRun, CancellationToken cancellationToken)
     {
+        Activity.Begin("Checking the keys of deleted accounts", _subscribers);
         var plan = await SheetExpiry.PlanAsync(vault, seals, survey.EndedKeys, now, cancellationToken);
         if (!isDryRun)
             await _guard.ApproveKeysAsync(survey, plan.KeyFiles, cancellationToken);
@@ -205,10 +214,12 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
         // The source frees its scratch space before the check takes as much.
         await using (var source = new PruningSource(survey, liveKeys, Limits.SortLength))
         {
+            Activity.Begin("Pass 1 of 3 over the subscribers, which chooses the packs", _subscribers);
             possible = await PackPlan.ComputeAsync(survey, source, cancellationToken);
             due = IsDue(possible.Going.Where(IsFresh)) ? possible : possible.Without(IsFresh);
             (replacement, var needed) = (new PackReplacement(survey, source.Packs, keys, now, isDryRun), new HashSet<PackName>());
             _unapproved = replacement.Written;
+            Activity.Begin("Pass 2 of 3 over the subscribers, which replaces the packs", _subscribers);
             await foreach (var range in new RangePlanner(survey, source, keys, due).PlanAsync(cancellationToken))
             {
                 if (!isDryRun)
@@ -227,6 +238,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
             Unplanned = isDryRun && final.Going.Count > 0 ? survey.Remaining : 0,
         };
 
+        Activity.Begin("Pass 3 of 3 over the subscribers, which checks the result", _subscribers);
         if (!isDryRun)
             await _guard.ApprovePacksAsync(survey, replacement.Written, final.Going, cancellationToken);
         _unapproved = [];
@@ -244,10 +256,12 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
     private async Task<int> DeletePacksAsync(PackPlan plan, bool isDryRun, CancellationToken cancellationToken)
     {
         var (gone, waits) = (new HashSet<PackName>(), plan.Going.ToLookup(pack => plan.OverruledBy(pack).Count > 0));
+        Activity.Begin("Deleting packs", plan.Going.Count);
         foreach (var group in waits[false].Chunk(DeleteConcurrency).Concat(waits[true].Chunk(1)))
         {
             List<Pack> due = [.. group.Where(pack => plan.OverruledBy(pack).All(gone.Contains))];
             await DeleteAsync(due.ConvertAll(pack => pack.Name.Path), isDryRun, index => Count(due[index]), cancellationToken);
+            Activity.Add(group.Length);
         }
 
         Progress = Progress with { Protected = plan.Going.Count - gone.Count };

@@ -5,6 +5,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.History;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Runs;
 using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
@@ -34,6 +35,7 @@ internal sealed class VaultReader : IAsyncDisposable
     private readonly IdRange _scope;
     private readonly (IReadOnlySet<string> Ids, PackLists? Lists)? _few;
     private readonly HashSet<PackId> _excluded = [];
+    private readonly WorkProgress? _progress;
     private PackListing _listing;
     private ExternalSort _sort;
     private PackScan _scan;
@@ -41,8 +43,10 @@ internal sealed class VaultReader : IAsyncDisposable
     private string? _failure;
     private volatile IReadOnlyList<string> _skipped = [];
 
-    private VaultReader(VaultView view, KeyRing keys, ScratchSpace scratch, IdRange scope, (IReadOnlySet<string>, PackLists?)? few = null)
+    private VaultReader(
+        VaultView view, KeyRing keys, ScratchSpace scratch, IdRange scope, (IReadOnlySet<string>, PackLists?)? few = null, WorkProgress? progress = null)
     {
+        _progress = progress;
         (View, Keys, Scratch, Packs) = (view, keys, scratch, new PackReader(view.Store, keys));
         (_scope, _few, _listing, _caches) = (scope, few, view.Listing, new CheckedReads(view.Store, int.MaxValue));
         Begin();
@@ -84,15 +88,24 @@ internal sealed class VaultReader : IAsyncDisposable
     /// <summary>Opens a vault for the whole histories of a few subscribers. It needs no disk, and reads only the footers of the packs without a run.</summary>
     /// <exception cref="VaultRefusedException">There is no vault, or this version cannot read it.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public static async Task<VaultReader> OpenAsync(IVaultStore store, IEnumerable<string> subscribers, CancellationToken cancellationToken)
+    public static Task<VaultReader> OpenAsync(IVaultStore store, IEnumerable<string> subscribers, CancellationToken cancellationToken) =>
+        OpenAsync(store, subscribers, progress: null, cancellationToken);
+
+    /// <summary>The same, and reports how many of those footers it has read.</summary>
+    /// <inheritdoc cref="OpenAsync(IVaultStore, IEnumerable{string}, CancellationToken)"/>
+    public static async Task<VaultReader> OpenAsync(
+        IVaultStore store, IEnumerable<string> subscribers, WorkProgress? progress, CancellationToken cancellationToken)
     {
+        progress?.Begin("Listing the vault", total: 0);
         var (ids, scratch) = (subscribers.ToHashSet(StringComparer.Ordinal), ScratchSpace.None());
         var view = await VaultView.ReadAsync(store, store, scratch, based: null, cancellationToken);
         var lists = view.Runs.Files.Count > 0 && view.Listing.Days.SkipLast(2).All(day => view.Runs.CandidatesOf(day).Any())
             ? null
             : await PackLists.OpenAsync(new CheckedReads(store), view.Seals, ids, cancellationToken);
-        var reader = new VaultReader(view, new KeyRing(store), scratch, IdRange.All, (ids, lists));
+        var reader = new VaultReader(view, new KeyRing(store), scratch, IdRange.All, (ids, lists), progress);
+        progress?.Begin("Reading the newest packs", view.Listing.Days.Sum(reader.CountUnmerged));
         await reader.OpenAllAsync(cancellationToken);
+        progress?.End();
         return reader;
     }
 
@@ -173,6 +186,7 @@ internal sealed class VaultReader : IAsyncDisposable
             MaximumCopy = _few is null ? PackScan.CopyLength : 0,
             WholeLength = _few is null ? PackScan.ShortLength : 0,
             Lists = _few?.Lists,
+            Progress = _progress,
         };
     }
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
@@ -55,6 +56,9 @@ internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deploym
 
     /// <summary>Whether a pack that was deleted since the listing counts as damaged. Otherwise the scan fails.</summary>
     public bool ToleratesDeletion { get; init; }
+
+    /// <summary>Counts each pack that is read.</summary>
+    public WorkProgress? Progress { get; init; }
 
     /// <summary>The number of packs that were read so far. Any thread may read this.</summary>
     public int Count { get; private set; }
@@ -120,6 +124,7 @@ internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deploym
             foreach (var (pack, pieces, damage) in await Task.WhenAll(reads))
             {
                 Count++;
+                Progress?.Add(1);
                 if (pack is null)
                 {
                     findings.Add(damage!);

@@ -139,7 +139,7 @@ internal static class RegionEndpoints
     private static ScrubReport Report(ScrubProgress progress, RegionReporter reporter) => new(
         progress.Stage.ToString().ToLowerInvariant(),
         progress.Done,
-        Math.Max(progress.Total, Math.Max(progress.Done, progress.Compared)),
+        reporter.CountReplicas(progress),
         progress.Completed,
         progress.Damaged,
         progress.Failed,

@@ -47,7 +47,7 @@ internal static class NodeProgram
             {
                 if (node.IsDoctor)
                     return await node.Services.GetRequiredService<DoctorRun>().RunAsync(output, arguments.Contains(JsonOption), CancellationToken.None);
-                await (node.RunsOnce ? node.RunOnceAsync(CancellationToken.None) : RunAsync(node));
+                await (node.RunsOnce ? node.RunOnceAsync(error, CancellationToken.None) : RunAsync(node));
             }
             finally
             {

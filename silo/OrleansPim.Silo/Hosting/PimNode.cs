@@ -102,13 +102,15 @@ internal sealed class PimNode : IAsyncDisposable
     public bool WaitsForRegions => _settings.Node.Role is NodeRole.Silo or NodeRole.Gateway or NodeRole.Vault;
 
     /// <summary>Runs the role's job: initializing regions, restoring keys or subscribers, repairing from the vault, or pruning it.</summary>
+    /// <param name="error">Receives the progress of the jobs whose output is only their result.</param>
+    /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="StartRefusedException">The job is unsafe or failed; the message says what to do.</exception>
-    public Task RunOnceAsync(CancellationToken cancellationToken)
+    public Task RunOnceAsync(TextWriter error, CancellationToken cancellationToken)
     {
         if (_settings.Node.Role == NodeRole.Keys)
             return Services.GetRequiredService<RestoreKeysRun>().RunAsync(_console, cancellationToken);
         if (_settings.Node.Role == NodeRole.Prune)
-            return Services.GetRequiredService<VaultPruning>().RunAsync(_console, cancellationToken);
+            return Services.GetRequiredService<VaultPruning>().RunAsync(_console, error, cancellationToken);
         if (_settings.Node.Role == NodeRole.StartAgain)
             return Services.GetRequiredService<TotalLossInit>().RunAsync(_console, cancellationToken);
         if (_settings.Node.Role != NodeRole.Restore)
@@ -123,7 +125,7 @@ internal sealed class PimNode : IAsyncDisposable
         }
 
         if (Services.GetRequiredService<JobPacing>().Regions is not { } pacing)
-            return Services.GetRequiredService<DirectRestoreRun>().RunAsync(_console, cancellationToken);
+            return Services.GetRequiredService<DirectRestoreRun>().RunAsync(_console, error, cancellationToken);
         return new BusyReport(Services.GetRequiredService<IVaultStore>(), pacing, Services.GetRequiredService<TimeProvider>()).RunAsync(
             console => options switch
             {

@@ -31,6 +31,13 @@ internal sealed class RegionReporter(
     IOptions<NodeOptions> options,
     CensusTaker? census = null)
 {
+    /// <summary>Estimates the replicas of a scrub. Before its first whole comparison, the scrubber knows only some of them.</summary>
+    public long CountReplicas(ScrubProgress scrub)
+    {
+        var counted = scrub.Stage is ScrubStage.Waiting or ScrubStage.Comparing ? (census?.Blobs ?? 0) * Voting() : 0;
+        return Math.Max(Math.Max(counted, scrub.Total), Math.Max(scrub.Done, scrub.Compared));
+    }
+
     /// <summary>Returns the current report.</summary>
     public RegionsReport Report()
     {
@@ -134,7 +141,10 @@ internal sealed class RegionReporter(
     {
         if (!options.Value.Role.HoldsLedgers() || scrubber.FindComparison(region) is not var (blobs, elapsed))
             return null;
-        var pace = elapsed > TimeSpan.Zero ? blobs / elapsed.TotalSeconds : 0;
-        return $"Blobs compared: {TimeLeft.Describe(blobs, census?.Blobs, pace)}.";
+
+        // A requested scrub takes the place of the comparison, and records its result only at the end.
+        if (scrubber.Progress is { Stage: ScrubStage.Comparing } scrub)
+            return $"A scrub is comparing all regions. Replicas compared: {TimeLeft.Describe(scrub.Compared, CountReplicas(scrub), scrub.Elapsed)}.";
+        return $"Blobs compared: {TimeLeft.Describe(blobs, census?.Blobs, elapsed)}.";
     }
 }

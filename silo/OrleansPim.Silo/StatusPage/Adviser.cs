@@ -65,7 +65,7 @@ internal static class Adviser
         if (report.Silence is null)
             return found.Select(finding => Relay(finding, report.Url));
         var behind = TimeSpan.FromSeconds(report.SecondsBehind) - (answer.Facts?.PhotoDelay ?? TimeSpan.Zero);
-        var late = JudgeDelay(behind, TimeSpan.FromSeconds(report.SecondsOfInterval));
+        var late = JudgeDelay(behind, TimeSpan.FromSeconds(report.SecondsOfInterval), isExact: report.CompleteAt is not null);
         var silent = (answer.SilentFor > LongSilence ? VaultSilent : ProcessSilent).Report(report.Describe(), VaultSilent.Step) with { IsAboutVault = true };
         return [silent, .. late.UnionBy(found, finding => finding.Kind).Select(finding => Relay(finding, report.Url))];
     }
@@ -166,7 +166,7 @@ internal static class Adviser
             yield return VaultFailing.Report($"The last backup run failed: {error}");
         else if (vault.Postponed > 0)
             yield return VaultPostponed.Report($"The last backup run could not read {Count(vault.Postponed, "ledger", "ledgers")}.");
-        foreach (var late in JudgeDelay(vault.BehindWithoutPhotos, vault.Interval))
+        foreach (var late in JudgeDelay(vault.BehindWithoutPhotos, vault.Interval, isExact: vault.HasCompleted))
             yield return ExplainCatchUp(late, vault);
         if (vault.PhotoDelay > TimeSpan.FromDays(1))
             yield return VaultPhotosBehind.Report($"The backup of some subscribers is {Ages.Duration(vault.Behind)} behind, because their photos wait.");
@@ -210,12 +210,12 @@ internal static class Adviser
         return late with { Sentence = $"{late.Sentence} New changes are being backed up, but {rest} still to be compared with the backup." };
     }
 
-    private static IEnumerable<HealthFinding> JudgeDelay(TimeSpan behind, TimeSpan interval)
+    private static IEnumerable<HealthFinding> JudgeDelay(TimeSpan behind, TimeSpan interval, bool isExact)
     {
         if (behind > StoppedVault + (MissedRuns * interval))
             yield return VaultStopped.Report($"No backup has completed for {Ages.Duration(behind)}.");
         else if (behind > MissedRuns * interval)
-            yield return VaultBehind.Report($"The backup is {Ages.Duration(behind)} behind.");
+            yield return VaultBehind.Report($"The backup is {(isExact ? "" : "at least ")}{Ages.Duration(behind)} behind.");
     }
 
     private static IEnumerable<HealthFinding> JudgeRegions(StatusView view)

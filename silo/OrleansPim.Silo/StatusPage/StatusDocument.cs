@@ -107,9 +107,14 @@ internal static class StatusDocument
         """);
 
     private static Markup Vault(BackupFacts vault, DateTimeOffset now) => Markup.Of($"""
-        <p>The backup is at most {Ages.Duration(vault.Behind)} behind. {(vault.RehearsedAt is { } at ? Markup.Of($"The last restore test ran {Ages.Ago(at, now)}.") : new Markup("No restore test has run yet."))} {(vault.IsInFolder ? "A folder protects only against loss and mistakes: any user with write access can delete it." : "Protection against deletion depends on the retention policy of its container or bucket.")}</p>
+        <p>{Lag(vault)} {(vault.RehearsedAt is { } at ? Markup.Of($"The last restore test ran {Ages.Ago(at, now)}.") : new Markup("No restore test has run yet."))} {(vault.IsInFolder ? "A folder protects only against loss and mistakes: any user with write access can delete it." : "Protection against deletion depends on the retention policy of its container or bucket.")}</p>
+        {(vault.Progress is { } progress ? Markup.Of($"<p>{progress}</p>") : Markup.None)}
         {(vault.IsLocked ? new Markup("") : new Markup("<p>An attacker who can read the vault can also forge the data restored from it. Run <code>pim vault key</code> to prevent this.</p>"))}
         """);
+
+    private static string Lag(BackupFacts vault) => vault.HasCompleted
+        ? $"The backup is at most {Ages.Duration(vault.Behind)} behind."
+        : $"No backup has completed since this process started, {Ages.Duration(vault.Behind)} ago.";
 
     private static Markup Elsewhere(StatusView view) => view switch
     {

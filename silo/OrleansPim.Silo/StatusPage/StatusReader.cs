@@ -53,7 +53,8 @@ internal sealed class StatusReader(
     RestartHistory? restarts = null,
     GarbageWatch? garbage = null,
     WebhookDelivery? webhooks = null,
-    FolderCompaction? folders = null)
+    FolderCompaction? folders = null,
+    VaultCatalog? catalog = null)
 {
     /// <summary>Replaces facts, so that tests can inject faults that take days or need other machines.</summary>
     internal Func<StatusView, StatusView>? Injection { get; set; }
@@ -96,8 +97,11 @@ internal sealed class StatusReader(
             ? answer.Report with { Trouble = first.Sentence, Alert = first.Runbook }
             : answer.Report;
 
-    private VaultReport Describe(VaultState state, IEnumerable<HealthFinding> findings) =>
-        VaultReporter.Describe(vault!, state) with { Findings = [.. findings.Where(finding => finding.IsAboutVault)] };
+    private VaultReport Describe(VaultState state, IEnumerable<HealthFinding> findings) => VaultReporter.Describe(vault!, state) with
+    {
+        Findings = [.. findings.Where(finding => finding.IsAboutVault)],
+        ReadProgress = catalog?.Progress,
+    };
 
     private StatusView Read(RegionsReport report)
     {

@@ -15,6 +15,12 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
     /// <summary>The part of <see cref="Behind"/> that concerns only subscribers whose photos are still being copied or checked.</summary>
     public TimeSpan PhotoDelay { get; init; }
 
+    /// <summary>Whether a run has completed since the start. Until then <see cref="Behind"/> is only the uptime, and the real lag may be longer.</summary>
+    public bool HasCompleted { get; init; } = true;
+
+    /// <inheritdoc cref="VaultKeeper.Progress"/>
+    public string? Progress { get; init; }
+
     /// <summary>Whether the vault's storage location is empty or missing.</summary>
     public bool IsGone { get; init; }
 
@@ -88,6 +94,8 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
         return new BackupFacts(keeper.Behind, keeper.Interval, state.Forked.Count, state.Error)
         {
             IsGone = state.IsGone,
+            HasCompleted = state.CompleteAt is not null,
+            Progress = keeper.Progress,
             PhotoDelay = keeper.PhotoDelay,
             IsInFolder = keeper.IsInFolder,
             IsLocked = keeper.RecoveryKey is not null,
@@ -125,6 +133,7 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
         return new BackupFacts(Time("behind"), Time("interval"), Count("forks"), Count("failing") == 0 ? null : "The vault process has the cause.")
         {
             IsGone = Count("gone") > 0,
+            HasCompleted = Find(metrics, "pim_vault_completed") != 0,
             PhotoDelay = Time("photo_delay"),
             Damaged = Count("damaged"),
             Unsealed = Count("unsealed"),

@@ -18,6 +18,7 @@ using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Webhooks;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Storage;
 
@@ -30,8 +31,11 @@ internal sealed class DirectRestoreRun(
     ILedgerWitness witness, MembershipWatch silos, DirectOrder order, DocumentPool documents)
 {
     /// <summary>Runs the restore and prints the result.</summary>
+    /// <param name="console">Receives the result.</param>
+    /// <param name="error">Receives the progress while the vault is read.</param>
+    /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="StartRefusedException">The restore failed or is incomplete; the message says why.</exception>
-    public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
+    public async Task RunAsync(TextWriter console, TextWriter error, CancellationToken cancellationToken)
     {
         await supervisor.InspectAsync(cancellationToken);
         if (!supervisor.HasQuorum)
@@ -43,7 +47,9 @@ internal sealed class DirectRestoreRun(
         try
         {
             var began = settings.Time.GetUtcNow();
-            var (to, result, leftOut) = await scheduler.StartNew(() => RestoreAsync(console, cancellationToken), cancellationToken).Unwrap();
+            var progress = new WorkProgress(settings.Time);
+            var (to, result, leftOut) = await ProgressText.FollowAsync(
+                () => scheduler.StartNew(() => RestoreAsync(console, progress, cancellationToken), cancellationToken).Unwrap(), progress, error, settings.Time);
             if (result.IsRepeated)
             {
                 await console.WriteLineAsync(
@@ -66,12 +72,12 @@ internal sealed class DirectRestoreRun(
         }
     }
 
-    private async Task<VaultRestoreOutcome> RestoreAsync(TextWriter console, CancellationToken cancellationToken)
+    private async Task<VaultRestoreOutcome> RestoreAsync(TextWriter console, WorkProgress progress, CancellationToken cancellationToken)
     {
         await using var subscriber = new SubscriberLedger(SubscriberId.Parse(options.Subscriber), settings, instruments, witness, silos);
         if (!options.DryRun)
             await order.NoteAsync(options, cancellationToken);
-        await using var reader = await VaultReader.OpenAsync(vault, [subscriber.Id.Value], cancellationToken);
+        await using var reader = await VaultReader.OpenAsync(vault, [subscriber.Id.Value], progress, cancellationToken);
         if (UnsealedFiles.Describe([.. reader.Findings.Unsealed.Select(pack => $"{PackName.Folder}/{pack.Pack}")]) is { } unsealed)
             await console.WriteLineAsync(unsealed);
         var history = await reader.ReadWholeAsync(new LedgerId(subscriber.Id.Value), cancellationToken);

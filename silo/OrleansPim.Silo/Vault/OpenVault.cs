@@ -1,6 +1,7 @@
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Recovery;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
@@ -21,17 +22,17 @@ internal sealed class OpenVault : IAsyncDisposable
     /// <exception cref="VaultRefusedException">Another process writes into its folder, or it belongs to another deployment.</exception>
     /// <exception cref="VaultUnavailableException">It cannot be written.</exception>
     public static async Task<OpenVault> OpenAsync(
-        LedgerSettings settings, IVaultStore store, Guid deployment, ScratchSpace scratch, CancellationToken cancellationToken)
+        LedgerSettings settings, IVaultStore store, Guid deployment, ScratchSpace scratch, BackupProgress progress, CancellationToken cancellationToken)
     {
         if ((store is LockedVault locked ? locked.Storage : store) is not VaultFolder folder)
-            return new OpenVault(null, null, await VaultWriter.OpenAsync(settings, store, deployment, scratch, cancellationToken));
+            return new OpenVault(null, null, await VaultWriter.OpenAsync(settings, store, deployment, scratch, progress, cancellationToken));
         var @lock = folder.TryLock()
             ?? throw new VaultRefusedException($"Another process is writing to the vault {folder.Place}. Each node needs its own vault: "
                 + "set another folder in Pim:Vault:Path.");
         try
         {
             folder.RemoveDrafts();
-            return new OpenVault(folder, @lock, await VaultWriter.OpenAsync(settings, store, deployment, scratch, cancellationToken));
+            return new OpenVault(folder, @lock, await VaultWriter.OpenAsync(settings, store, deployment, scratch, progress, cancellationToken));
         }
         catch
         {

@@ -31,7 +31,7 @@ internal sealed partial class PruningJob(VaultPruning pruning, VaultKeeper keepe
         await using var output = new StringWriter(CultureInfo.InvariantCulture);
         try
         {
-            await pruning.RunAsync(output, cancellationToken);
+            await pruning.RunAsync(output, progress: TextWriter.Null, cancellationToken);
             LogPruned(output);
         }
         catch (StartRefusedException refusal)

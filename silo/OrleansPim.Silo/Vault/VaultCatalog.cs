@@ -1,6 +1,7 @@
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.History;
 using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
@@ -13,9 +14,13 @@ internal sealed class VaultCatalog(IVaultStore store, TimeProvider time)
     private static readonly TimeSpan MaximumAge = TimeSpan.FromMinutes(10);
 
     private volatile Excerpt? _prepared;
+    private volatile WorkProgress? _reading;
 
     /// <summary>The vault.</summary>
     public IVaultStore Store => store;
+
+    /// <summary>Describes how far the latest opening of the vault has come; <see langword="null"/> if it has ended.</summary>
+    public string? Progress => _reading?.Current is { } step ? ProgressText.Describe(step, time) : null;
 
     /// <summary>Opens the vault for the subscribers that will be restored next.</summary>
     /// <exception cref="VaultRefusedException">There is no vault, or it cannot be read by this release.</exception>
@@ -39,7 +44,17 @@ internal sealed class VaultCatalog(IVaultStore store, TimeProvider time)
     private async Task<Excerpt> ReadAsync(IEnumerable<string> subscribers, CancellationToken cancellationToken)
     {
         var wanted = subscribers.ToHashSet(StringComparer.Ordinal);
-        return new Excerpt(await VaultReader.OpenAsync(store, wanted, cancellationToken), wanted, time.GetUtcNow());
+        var progress = new WorkProgress(time);
+        _reading = progress;
+        try
+        {
+            var reader = await VaultReader.OpenAsync(store, wanted, progress, cancellationToken);
+            return new Excerpt(reader, wanted, time.GetUtcNow());
+        }
+        finally
+        {
+            progress.End();
+        }
     }
 
     private sealed record Excerpt(VaultReader Reader, HashSet<string> Subscribers, DateTimeOffset ReadAt);

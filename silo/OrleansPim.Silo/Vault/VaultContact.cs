@@ -108,7 +108,14 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
         if (findings?.Exists(finding => finding is null) == true)
             throw new InvalidDataException("Its list of findings is malformed.");
         var report = _last.Report with { Silence = null, Locked = BackupFacts.Find(metrics, "pim_vault_locked") is { } locked ? locked > 0 : null };
-        return new VaultAnswer(facts is null ? report : report with { CompleteAt = now - facts.Behind, SecondsOfInterval = facts.Interval.TotalSeconds })
+        if (facts is not null)
+        {
+            // After its restart, the process knows less than this silo has heard before.
+            var completeAt = facts.HasCompleted ? now - facts.Behind : report.CompleteAt;
+            report = report with { CompleteAt = completeAt, SecondsOfInterval = facts.Interval.TotalSeconds };
+        }
+
+        return new VaultAnswer(report)
         {
             At = now,
             Findings = findings?.Take(MaximumFindings).ToList(),

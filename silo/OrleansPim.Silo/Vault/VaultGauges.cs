@@ -14,6 +14,8 @@ internal sealed class VaultGauges
             "pim.vault.behind", () => keeper.Behind.TotalSeconds, "s", "The maximum age of a change that is not backed up.");
         meter.CreateObservableGauge(
             "pim.vault.photo_delay", () => keeper.PhotoDelay.TotalSeconds, "s", "The part of the lag that concerns only subscribers with waiting photos.");
+        meter.CreateObservableGauge(
+            "pim.vault.completed", () => keeper.State.CompleteAt is null ? 0 : 1, description: "Whether a backup has completed since the start.");
         meter.CreateObservableGauge("pim.vault.interval", () => keeper.Interval.TotalSeconds, "s", "The time between backup runs.");
         meter.CreateObservableGauge(
             "pim.vault.gone", () => keeper.State.IsGone ? 1 : 0, description: "Whether the vault's storage location is empty or missing.");

@@ -1,4 +1,3 @@
-using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Ledger;
@@ -16,6 +15,7 @@ using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Recovery;
 using OrleansPim.Vault.Rehearsing;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Storage;
 using OrleansPim.Vault.Verifying;
 
@@ -43,6 +43,7 @@ internal sealed partial class VaultKeeper(
     // Ledgers need their continuations to run one at a time, as in a grain.
     private readonly TaskFactory _scheduler = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
     private readonly AsyncLock _turn = new();
+    private readonly BackupProgress _progress = new(time);
     private readonly AuditLogCopy _orders = new(store);
     private readonly OperatorCopy _operators = new(store);
     private readonly VaultFindingLog _findings = new(logger);
@@ -53,6 +54,7 @@ internal sealed partial class VaultKeeper(
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
     private volatile VaultState _state = new(CompleteAt: null);
     private OpenVault? _vault;
+    private volatile bool _isRunning;
     private bool _isDisposed;
     private Task _loop = Task.CompletedTask;
 
@@ -102,15 +104,14 @@ internal sealed partial class VaultKeeper(
     /// <summary>The period within which every subscriber had a restore test. During the first round, that round's duration so far.</summary>
     public TimeSpan RehearsedWithin => _state.Rehearsals is { } note ? time.GetUtcNow() - (note.CompleteSince ?? note.RoundBegan) : TimeSpan.Zero;
 
-    /// <summary>A sentence on the progress of the running backup; <see langword="null"/> unless it is going through the changed ledgers.</summary>
+    /// <summary>Describes the running backup or inspection of a fork; <see langword="null"/> if there is none.</summary>
     public string? Progress
     {
         get
         {
-            if (_vault?.Writer.Progress is not { Done: > 0 } run)
-                return null;
-            var pace = run.Done / time.GetElapsedTime(run.StartedAt).TotalSeconds;
-            return $"A backup is running. Subscribers done: {TimeLeft.Describe(run.Done, run.Total, pace)}.";
+            if (_isRunning || _state is { HasMore: true, Error: null })
+                return string.Join(' ', _progress.Steps.Select(step => ProgressText.Describe(step, time)).Prepend("A backup is running."));
+            return _progress.Run.Current is { } inspection ? ProgressText.Describe(inspection, time) : null;
         }
     }
 
@@ -153,8 +154,15 @@ internal sealed partial class VaultKeeper(
     /// <summary>Finds where a subscriber's histories in the regions and in the vault diverge.</summary>
     /// <returns><see langword="null"/> if the subscriber has no fork.</returns>
     /// <exception cref="PimException">The vault or the regions cannot be read now.</exception>
-    public Task<ForkFindings?> InspectForkAsync(SubscriberId subscriber, CancellationToken cancellationToken) =>
-        AskAsync(writer => writer.InspectAsync(new LedgerId(subscriber.Value), cancellationToken), cancellationToken);
+    public async Task<ForkFindings?> InspectForkAsync(SubscriberId subscriber, CancellationToken cancellationToken)
+    {
+        // Only a fork needs the turn, which a running backup may hold for minutes.
+        var ledger = new LedgerId(subscriber.Value);
+        var hasFork = await _scheduler.StartNew(() => _vault?.Writer.HasFork(ledger), cancellationToken);
+        if (hasFork == false)
+            return null;
+        return await AskAsync(writer => writer.InspectAsync(ledger, cancellationToken), cancellationToken);
+    }
 
     /// <summary>Accepts the regions' side of a subscriber's fork as the valid history.</summary>
     /// <param name="subscriber">The subscriber.</param>
@@ -259,6 +267,7 @@ internal sealed partial class VaultKeeper(
     {
         RegionTraffic.AttributeTo(TrafficCause.Vault);
         await _turn.TakeAsync(cancellationToken);
+        _isRunning = true;
         try
         {
             return _state = await RunOnceAsync(mayBegin, patience, cancellationToken);
@@ -279,6 +288,8 @@ internal sealed partial class VaultKeeper(
         }
         finally
         {
+            _isRunning = false;
+            _progress.Run.End();
             _turn.Release();
         }
     }
@@ -302,6 +313,7 @@ internal sealed partial class VaultKeeper(
         }
         finally
         {
+            _progress.Run.End();
             _turn.Release();
         }
     }, cancellationToken).Unwrap();
@@ -386,7 +398,7 @@ internal sealed partial class VaultKeeper(
     {
         if (!mayBegin && _seen.Had(Place) && await VaultIdentity.ReadAsync(store, cancellationToken) is null)
             throw new VaultGoneException(Place);
-        var vault = await OpenVault.OpenAsync(settings, store, deployment, merging.Scratch, cancellationToken);
+        var vault = await OpenVault.OpenAsync(settings, store, deployment, merging.Scratch, _progress, cancellationToken);
         vault.Writer.Pace = new VerificationPace(VerificationInterval, Interval)
         {
             Pause = _stopping.Token,

@@ -10,8 +10,11 @@ namespace OrleansPim.Silo.Vault;
 internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
 {
     /// <summary>Prunes, records the success in the vault, and prints the result.</summary>
+    /// <param name="console">Receives the result.</param>
+    /// <param name="progress">Receives the progress of a long pruning.</param>
+    /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="StartRefusedException">The pruning did not finish; the message says why, and what it deleted before.</exception>
-    public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
+    public async Task RunAsync(TextWriter console, TextWriter progress, CancellationToken cancellationToken)
     {
         var vault = VaultPlace.Open(settings, time, isPaced: true);
         using var connection = vault;
@@ -33,7 +36,7 @@ internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
 
         async Task PruneAsync(TextWriter output)
         {
-            var result = await pruner.RunAsync(isDryRun, cancellationToken);
+            var result = await ProgressText.FollowAsync(() => pruner.RunAsync(isDryRun, cancellationToken), pruner.Activity, progress, time);
             if (!isDryRun)
                 await pruner.Note.WriteAsync(vault, cancellationToken);
             await output.WriteLineAsync(PruningText.Describe(result, isDryRun));

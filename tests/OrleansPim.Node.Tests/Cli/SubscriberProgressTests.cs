@@ -3,7 +3,9 @@ using System.Net.Http.Json;
 using OrleansPim.Cli;
 using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Commands;
+using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Cli;
@@ -53,35 +55,57 @@ public sealed class SubscriberProgressTests : IDisposable
     public async Task Call_that_waits_for_the_index_shows_the_progress_of_the_index()
     {
         var call = new TaskCompletionSource<int>();
-        var following = NewProgress().FollowIndexAsync(call.Task, Stop);
 
-        await Eventually.HoldsAsync("the progress is printed", () =>
-        {
-            _clock.Advance(TimeSpan.FromSeconds(1));
-            return Lines.Length > 0;
-        });
-        call.SetResult(7);
+        await FinishAfterFirstLineAsync(call, NewProgress().FollowIndexAsync(call.Task, Stop));
 
-        Assert.Equal(7, await following);
         Assert.Equal("The node is updating its list of subscribers: 40,000 of about 1,000,000.", Lines[0]);
     }
 
-    [Fact]
-    public async Task Backup_shows_the_time_left_for_photos()
+    [Theory, InlineData(false, "The backup's progress."), InlineData(true, "The restore's progress.")]
+    public async Task Call_that_waits_for_the_vault_shows_the_progress_that_concerns_it(bool isRestore, string expected)
     {
         var call = new TaskCompletionSource<int>();
-        var following = NewProgress().FollowBackupAsync(call.Task, Stop);
+        var progress = NewProgress();
 
-        await Eventually.HoldsAsync("the progress is printed twice", () =>
+        await FinishAfterFirstLineAsync(call, isRestore ? progress.FollowRestoreAsync(call.Task, Stop) : progress.FollowBackupAsync(call.Task, Stop));
+
+        Assert.Equal(expected, Lines[0]);
+    }
+
+    [Fact]
+    public async Task Slow_first_page_shows_the_subscribers_that_are_done()
+    {
+        var work = new TaskCompletionSource<int>();
+
+        await FinishAfterFirstLineAsync(work, NewProgress().FollowPageAsync(work.Task, () => 16, Stop));
+
+        Assert.Equal("Subscribers checked: 16 of about 1,000,000.", Lines[0]);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Incomplete_search_shows_each_match_once_at_a_terminal(bool hasTerminal)
+    {
+        var progress = NewProgress(hasTerminal);
+
+        foreach (var ids in (string[][])[[], ["ann"], ["ann"], ["ann", "anna", "hanna"]])
         {
-            _clock.Advance(TimeSpan.FromSeconds(1));
-            return Lines.Length > 1;
-        });
-        call.SetResult(7);
-        await following;
+            var found = ids.Select(id => new FoundSubscriber(id, SubscriberProfile.Empty, IsDeleted: false, IsHeld: false));
+            await progress.ShowMatchesAsync(new SearchResult([.. found], HasMore: false, IsComplete: false, Searched: 1));
+        }
 
-        Assert.Equal("The backup is running. Subscribers whose photos are done: 0 of about 900.", Lines[0]);
-        Assert.Matches("are done: 100 of about 900; about .+ left.$", Lines[1]);
+        Assert.Equal(hasTerminal ? ["Found so far: ann", "Found so far: anna, hanna"] : [], Lines);
+    }
+
+    [Fact]
+    public void Bar_that_joins_running_work_estimates_only_from_what_it_has_seen()
+    {
+        var label = new ProgressLabel(_clock);
+        Assert.Equal("comparing", label.Describe(180_000, 1_000_000, "comparing"));
+
+        _clock.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.Equal("comparing; about 14 min left", label.Describe(190_000, 1_000_000, "comparing"));
+        Assert.Equal("begun again", label.Describe(185_000, 1_000_000, "begun again"));
     }
 
     [Fact]
@@ -119,6 +143,17 @@ public sealed class SubscriberProgressTests : IDisposable
     private SubscriberProgress NewProgress(bool hasTerminal = true) => new(
         new AdministrationClient(_http, "token"), new CliEnvironment(TextWriter.Null, _error, _ => null, ".") { ShowsProgress = hasTerminal, Time = _clock });
 
+    private async Task FinishAfterFirstLineAsync(TaskCompletionSource<int> call, Task<int> following)
+    {
+        await Eventually.HoldsAsync("the progress is printed", () =>
+        {
+            _clock.Advance(TimeSpan.FromSeconds(1));
+            return Lines.Length > 0;
+        });
+        call.SetResult(7);
+        Assert.Equal(7, await following);
+    }
+
     // Each page has 500 subscribers, and takes a quarter of a second.
     private async Task<int> WalkAsync(SubscriberProgress progress, int pages)
     {
@@ -134,7 +169,11 @@ public sealed class SubscriberProgressTests : IDisposable
 
     private sealed class LargeNode : HttpMessageHandler
     {
-        private int _waitingForPhotos = 1_000;
+        private static readonly VaultReport Vault = new("vault", null, 0, 1, 1, 9, Error: null, [], [], new Dictionary<string, string>())
+        {
+            Progress = "The backup's progress.",
+            ReadProgress = "The restore's progress.",
+        };
 
         public bool Fails { get; set; }
 
@@ -145,16 +184,10 @@ public sealed class SubscriberProgressTests : IDisposable
             var content = request.RequestUri!.AbsolutePath switch
             {
                 "/admin/regions" => JsonContent.Create(status),
-                "/admin/vault" => JsonContent.Create(BackUpPhotos()),
+                "/admin/vault" => JsonContent.Create(Vault),
                 _ => JsonContent.Create(new IndexProgress(40_000)),
             };
             return Task.FromResult(new HttpResponseMessage(Fails ? HttpStatusCode.ServiceUnavailable : HttpStatusCode.OK) { Content = content });
-        }
-
-        private VaultReport BackUpPhotos()
-        {
-            _waitingForPhotos -= 100;
-            return new VaultReport("vault", null, 0, 1, 1, 9, Error: null, [], [], new Dictionary<string, string>()) { WaitingForPhotos = _waitingForPhotos };
         }
     }
 }

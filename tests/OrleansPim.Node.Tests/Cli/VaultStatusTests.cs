@@ -8,7 +8,7 @@ namespace OrleansPim.Tests.Cli;
 /// <summary>Goal: exit code 0 of pim vault status means that the backup is complete. Method: the reports of a process that has just started.</summary>
 public sealed class VaultStatusTests
 {
-    [Theory, InlineData(null, "The first run has not finished yet"), InlineData("The disk is full.", "NOT UP TO DATE: The disk is full.")]
+    [Theory, InlineData(null, "To wait for a complete run: pim vault run"), InlineData("The disk is full.", "NOT UP TO DATE: The disk is full.")]
     public void Vault_without_a_complete_run_fails_and_names_the_cause(string? error, string cause)
     {
         using var output = new StringWriter();

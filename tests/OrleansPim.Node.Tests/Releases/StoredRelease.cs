@@ -80,7 +80,7 @@ internal sealed class StoredRelease : IAsyncDisposable
     public async Task RestoreAsync()
     {
         await using var job = PimNode.Build([.. Node.Arguments, "--Pim:Role=restore"], TextWriter.Null, replace: SetClock);
-        await job.RunOnceAsync(Stop);
+        await job.RunOnceAsync(TextWriter.Null, Stop);
     }
 
     public async ValueTask DisposeAsync()

@@ -4,7 +4,7 @@ namespace OrleansPim.Tests.Tidy.Rules;
 internal sealed class VaultHasLayers() : LayerRule(
     Project,
     [
-        "Storage", "Files", "Recovery", "Seals", "Secrets", "Keys", "Packs", "Notes", "Sorted", "History", "Runs", "Bases", "Reading", "Index",
+        "Reporting", "Storage", "Files", "Recovery", "Seals", "Secrets", "Keys", "Packs", "Notes", "Sorted", "History", "Runs", "Bases", "Reading", "Index",
         "Checkpoints", "Verifying", "Forks", "Pruning", "Restoring", "Rehearsing", "Intake",
     ])
 {

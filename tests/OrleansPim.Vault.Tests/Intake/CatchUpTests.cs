@@ -10,6 +10,8 @@ using OrleansPim.Vault.Checkpoints;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Reporting;
 
 namespace OrleansPim.Tests.Vault.Intake;
 
@@ -41,6 +43,47 @@ public sealed class CatchUpTests : IDisposable
         Assert.Equal((2, true, false, null), (first.Unexamined, first.HasMore, first.IsComplete, first.CompleteAt));
         Assert.True(await IsBackedUpAsync(Eve));
         Assert.Equal((true, second.StartedAt), (second.IsComplete, second.CompleteAt));
+    });
+
+    [Fact]
+    public Task The_count_and_the_start_of_a_catch_up_last_through_all_its_runs() => LiveAsync(async () =>
+    {
+        _aged.Kept.Reopen();
+        var steps = new List<IReadOnlyList<WorkStep>>();
+        for (var run = 0; run < 3; run++)
+        {
+            await RunAsync();
+            steps.Add(await _aged.Kept.AskAsync(writer => Task.FromResult(writer.Progress.Steps)));
+        }
+
+        var first = Assert.Single(steps[0]);
+        Assert.Equal((1, 3), (first.Done, first.Total));
+        Assert.Equal([first with { Done = 2 }], steps[1]);
+        Assert.Empty(steps[2]);
+    });
+
+    [Fact]
+    public Task A_pruning_reports_each_of_its_passes() => LiveAsync(async () =>
+    {
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _aged.PassAsync(days: 1);
+        var steps = new List<WorkStep?>();
+        VaultPruner? pruner = null;
+        var vault = new WatchedVault(_aged.Vault.Store) { BeforeRead = RecordAsync, BeforeDelete = RecordAsync };
+        pruner = new VaultPruner(vault, _aged.Cluster.Time, TimeSpan.FromDays(366));
+
+        var result = await pruner.RunAsync(isDryRun: false, Stop);
+
+        Assert.Contains(steps, step => step is { Label: "Reading the newest packs", Total: > 1 });
+        Assert.Contains(steps, step => step is { Total: 3 } && step.Label.StartsWith("Pass 3", StringComparison.Ordinal));
+        Assert.Equal(("Deleting packs", result.Packs), (pruner.Activity.Current!.Label, pruner.Activity.Current.Done));
+
+        Task RecordAsync(string name)
+        {
+            lock (steps)
+                steps.Add(pruner?.Activity.Current);
+            return Task.CompletedTask;
+        }
     });
 
     [Fact]

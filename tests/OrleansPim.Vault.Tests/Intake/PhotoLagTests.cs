@@ -42,6 +42,18 @@ public sealed class PhotoLagTests : IDisposable
     }, hasVideo: false);
 
     [Fact]
+    public Task The_progress_counts_the_subscribers_whose_photos_are_done_until_none_waits() => LagAsync(async () =>
+    {
+        await Bob.PutPhotoAsync();
+        await RunAsync();
+        var progress = await _aged.Kept.AskAsync(writer => Task.FromResult(writer.Progress));
+
+        Assert.True(progress.Steps is [{ Done: 1, Total: 2 }], string.Join(' ', progress.Steps));
+        await FinishAsync();
+        Assert.Empty(progress.Steps);
+    });
+
+    [Fact]
     public Task A_new_photo_overtakes_a_video_that_has_had_a_turn() => LagAsync(async () =>
     {
         await Bob.PutPhotoAsync();

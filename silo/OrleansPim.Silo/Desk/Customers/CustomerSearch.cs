@@ -24,7 +24,7 @@ internal static class CustomerSearch
         if (found is { Subscribers: [var one], IsComplete: true })
             return new SeeOther(Customer.PathOf(one.Id));
         var helped = found is null ? await CountAsync(visit, limit, words.Now) : null;
-        return new PageResult(typeof(SearchPage), words, visit, new Searched(text, found, helped, limit.Maximum, search.TimeLeft));
+        return new PageResult(typeof(SearchPage), words, visit, new Searched(text, found, helped, limit.Maximum, search.TimeLeft, search.Total));
     }
 
     private static async Task<SearchResult> FindAsync(SubscriberSearch search, string text, CancellationToken cancellationToken)
@@ -60,4 +60,5 @@ internal static class CustomerSearch
 /// <param name="Helped">The number of accounts that the operator acted on in the last hour; <see langword="null"/> if it is not shown.</param>
 /// <param name="Limit">The hourly limit on that number.</param>
 /// <param name="TimeLeft">The time until all customers can be searched; <see langword="null"/> if it is unknown.</param>
-internal sealed record Searched(string Text, SearchResult? Found, int? Helped, int Limit, TimeSpan? TimeLeft);
+/// <param name="Total">About how many customers there are; <see langword="null"/> if that is unknown.</param>
+internal sealed record Searched(string Text, SearchResult? Found, int? Helped, int Limit, TimeSpan? TimeLeft, long? Total);

@@ -22,6 +22,9 @@ internal sealed class SubscriberIndex(
     /// <summary>The first round reads every subscriber, and takes far longer than those that follow.</summary>
     private static readonly TimeSpan LongestCountedRound = TimeSpan.FromMinutes(5);
 
+    /// <summary>A round begins many times slower than it goes on, so its pace counts only after this time.</summary>
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(20);
+
     private static readonly RoundPace Pace = new(Parallel: 64, Patience: TimeSpan.FromSeconds(10));
 
     private readonly CancellationToken _stopping = lifetime.ApplicationStopping;
@@ -74,7 +77,8 @@ internal sealed class SubscriberIndex(
         {
             if (hasLastRoundFailed || Progress is not { } read)
                 return null;
-            return TimeLeft.Estimate(read, subscribers, time.GetElapsedTime(_began!.Value));
+            var elapsed = time.GetElapsedTime(_began!.Value);
+            return elapsed < WarmUp ? null : TimeLeft.Estimate(read, subscribers, elapsed);
         }
     }
 

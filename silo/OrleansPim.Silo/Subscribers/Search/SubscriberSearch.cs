@@ -21,6 +21,9 @@ internal sealed class SubscriberSearch(
     /// <summary>The time until the running update of the index ends; <see langword="null"/> if none runs, or the time is unknown.</summary>
     public TimeSpan? TimeLeft => index.EstimateTimeLeft(census?.Report?.Subscribers);
 
+    /// <summary>About how many subscribers there are; <see langword="null"/> before the first census.</summary>
+    public long? Total => census?.Report?.Subscribers;
+
     /// <summary>Searches.</summary>
     /// <param name="text">The search text.</param>
     /// <param name="limit">1 to <see cref="SearchResult.MaximumLimit"/>.</param>

@@ -46,11 +46,14 @@ public sealed class DeskPagesTests(DeskNode desk) : IClassFixture<DeskNode>
         http.Features.Set(Caller.WithNodeToken);
         var words = new Vocabulary(typeof(SearchPage).Assembly).For(Language.English, DateTimeZone.Utc, DateTimeOffset.UnixEpoch);
         var found = new SearchResult([], HasMore: false, IsComplete: false, Searched: 12_000);
-        var searched = new Searched("Nora", found, Helped: null, Limit: 20, TimeSpan.FromSeconds(seconds));
+        var searched = new Searched("Nora", found, Helped: null, Limit: 20, TimeSpan.FromSeconds(seconds), Total: 400_000);
 
         await new PageResult(typeof(SearchPage), words, new DeskVisit(http), searched).ExecuteAsync(http);
 
-        Assert.Contains($"All customers can be searched {expected}", Encoding.UTF8.GetString(body.ToArray()), StringComparison.Ordinal);
+        var page = Encoding.UTF8.GetString(body.ToArray());
+        Assert.Contains($"All customers can be searched {expected}", page, StringComparison.Ordinal);
+        Assert.Contains("Searched so far: 12,000 of about 400,000.", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("in a moment", page, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -27,7 +27,7 @@ internal sealed class RolloutNodes : IAsyncDisposable
     public async Task InitializeRegionsAsync()
     {
         await using var init = Build("init", [], replace: null);
-        await init.RunOnceAsync(Stop);
+        await init.RunOnceAsync(TextWriter.Null, Stop);
     }
 
     public async Task<PimNode> StartAsync(string role, string[]? settings = null, Action<IServiceCollection>? replace = null)

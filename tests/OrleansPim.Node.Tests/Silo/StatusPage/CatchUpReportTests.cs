@@ -59,6 +59,19 @@ public sealed class CatchUpReportTests
         Assert.Equal(continues, state.NeedsAnotherRun(askedAt));
     }
 
+    [Fact]
+    public void The_uptime_is_not_shown_as_a_bound_of_the_lag()
+    {
+        var facts = Facts with { HasCompleted = false, Progress = "A backup is running." };
+
+        var page = StatusDocument.Of(StatusViews.Healthy with { Vault = facts }).Text;
+
+        Assert.DoesNotContain("at most", page, StringComparison.Ordinal);
+        Assert.Contains("No backup has completed since this process started, 20 min ago.", page, StringComparison.Ordinal);
+        Assert.Contains("A backup is running.", page, StringComparison.Ordinal);
+        Assert.Equal("The backup is at least 20 min behind.", Find("vault-behind", facts).Sentence);
+    }
+
     private static HealthFinding Find(string kind, BackupFacts facts) =>
         Assert.Single(Adviser.Judge(StatusViews.Healthy with { Vault = facts }), one => one.Kind == kind);
 }

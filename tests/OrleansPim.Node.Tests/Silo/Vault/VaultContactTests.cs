@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
@@ -21,6 +22,7 @@ public sealed class VaultContactTests(RunningNode node)
     public async Task Silo_hears_when_the_vault_last_had_everything_and_finds_it_late_after_three_missed_runs()
     {
         var clock = new TestClock();
+        await node.Node.Services.GetRequiredService<VaultKeeper>().RunAsync();
         using var contact = new VaultContact(node.Administration, clock, NullLogger<VaultContact>.Instance);
         await contact.RunAsync(Stop);
 
@@ -28,6 +30,27 @@ public sealed class VaultContactTests(RunningNode node)
         Assert.NotNull(contact.Answer.Findings);
         clock.Advance(TimeSpan.FromMinutes(16));
         Assert.False(contact.Answer.Report.IsWell);
+    }
+
+    [Fact]
+    public async Task Restart_of_the_vault_process_does_not_count_as_a_backup()
+    {
+        var clock = new TestClock();
+        var restarted = ScriptedServer.Answer("200 OK", "", $"{Punctual}pim_vault_completed 0\n");
+        await using var vault = new ScriptedServer(restarted, ScriptedServer.Answer("200 OK", "", $"{Punctual}pim_vault_completed 1\n"), restarted);
+        using var contact = new VaultContact(vault.Address, clock, NullLogger<VaultContact>.Instance);
+        var heard = new List<DateTimeOffset?>();
+        var startedAt = clock.GetUtcNow();
+
+        for (var answer = 0; answer < 3; answer++)
+        {
+            await contact.RunAsync(Stop);
+            heard.Add(contact.Answer.Report.CompleteAt);
+            clock.Advance(TimeSpan.FromSeconds(10));
+        }
+
+        Assert.Null(contact.Answer.Report.Silence);
+        Assert.Equal([null, startedAt.AddSeconds(9), startedAt.AddSeconds(9)], heard);
     }
 
     /// <summary>Found after the vault's process was killed: all was said to be well.</summary>

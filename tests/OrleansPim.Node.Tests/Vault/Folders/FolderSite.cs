@@ -14,6 +14,7 @@ using OrleansPim.Tests.Tidy;
 using OrleansPim.Tests.Vault.Restoring;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Recovery;
+using OrleansPim.Vault.Reporting;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Folders;
@@ -111,7 +112,8 @@ internal sealed class FolderSite : IDisposable
             {
                 Assert.Equal(0, SetLimit(OpenFiles, LacksHandles ? limit with { Soft = 0 } : limit));
                 var store = new LockedVault(new VaultFolder(Vault), _keys);
-                await using var vault = await OpenVault.OpenAsync(world.Ledger.Settings, store, VaultSample.Deployment, ScratchSpace.In(), Stop);
+                var progress = new BackupProgress(world.Cluster.Time);
+                await using var vault = await OpenVault.OpenAsync(world.Ledger.Settings, store, VaultSample.Deployment, ScratchSpace.In(), progress, Stop);
                 var run = await vault.Writer.RunAsync(new Dictionary<string, byte[]> { ["admin.token"] = Token }, Stop);
                 await vault.Writer.VerifyAsync(Stop);
                 vault.Sync();
@@ -155,7 +157,7 @@ internal sealed class FolderSite : IDisposable
         try
         {
             var settings = NodeSettings.Read(new ConfigurationBuilder().AddCommandLine([.. Arguments, "--Pim:Role=prune"]).Build());
-            await new VaultPruning(settings, new FixedDate(_ann.World.Cluster.Time.GetUtcNow())).RunAsync(output, Stop);
+            await new VaultPruning(settings, new FixedDate(_ann.World.Cluster.Time.GetUtcNow())).RunAsync(output, TextWriter.Null, Stop);
             return new Outcome(0, output.ToString());
         }
         catch (StartRefusedException refused)

@@ -94,7 +94,7 @@ public sealed class RegionInitTests(ThreeAccounts accounts) : IClassFixture<Thre
                 $"--Pim:Regions:{index}:Azure:NetworkTimeoutMilliseconds=30000"]),
         ];
         await using var node = PimNode.Build(arguments, console);
-        await node.RunOnceAsync(Stop);
+        await node.RunOnceAsync(TextWriter.Null, Stop);
         return console.ToString();
     }
 }
