@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using OrleansPim.Cli.Output;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
@@ -67,6 +66,13 @@ internal sealed class SubscriberProgress(AdministrationClient client, CliEnviron
     /// <param name="cancellationToken">Stops the wait.</param>
     public Task<T> FollowPageAsync<T>(Task<T> work, Func<long> countDone, CancellationToken cancellationToken) =>
         FollowAsync(work, stop => ShowAsync(Checked, countDone(), stop), cancellationToken);
+
+    /// <summary>Shows the progress of work on a known number of subscribers.</summary>
+    public Task ShowCheckedAsync(long done, long total)
+    {
+        var pace = _pace.Observe(done);
+        return IsDue ? PrintAsync($"{Checked}: {TimeLeft.Describe(done, total, pace)}.") : Task.CompletedTask;
+    }
 
     /// <summary>Shows the matches of an incomplete search that have not been shown yet.</summary>
     public async Task ShowMatchesAsync(SearchResult result)

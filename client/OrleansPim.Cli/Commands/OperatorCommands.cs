@@ -72,7 +72,9 @@ internal static class OperatorCommands
                 await client.Trust.RevokeOperatorAsync(person, cancellationToken).ConfigureAwait(false);
                 try
                 {
-                    return new OperatorRevoked(person, await KnownPasswords.FindAsync(client, person, cancellationToken).ConfigureAwait(false));
+                    var progress = context.NewProgress(client);
+                    var known = await KnownPasswords.FindAsync(client, person, progress.ShowCheckedAsync, cancellationToken).ConfigureAwait(false);
+                    return new OperatorRevoked(person, known);
                 }
                 catch (AdministrationException)
                 {
@@ -113,7 +115,9 @@ internal static class OperatorCommands
             command,
             async (client, parsed, cancellationToken) =>
             {
-                var known = await KnownPasswords.FindAsync(client, parsed.GetRequiredValue(name), cancellationToken).ConfigureAwait(false);
+                var progress = context.NewProgress(client);
+                var known = await KnownPasswords.FindAsync(client, parsed.GetRequiredValue(name), progress.ShowCheckedAsync, cancellationToken)
+                    .ConfigureAwait(false);
                 var ending = known.Devices.Where(one => parsed.GetValue(revoke) && (!one.IsFirst || parsed.GetValue(first))).ToList();
                 foreach (var one in ending)
                 {

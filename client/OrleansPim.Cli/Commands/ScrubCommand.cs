@@ -59,10 +59,13 @@ internal static class ScrubCommand
             throw new CliException(ExitCode.Usage, "The scrub was not started. Answer yes, or pass --yes.");
     }
 
-    /// <summary>Returns the progress of a scrub, which passes each replica twice: first it compares them, and then it verifies them.</summary>
-    public static (long Done, long Total, string Text) Describe(ScrubReport report) => report.Stage is "waiting" or "comparing"
-        ? (report.Compared, 2 * report.Total, report.Stage)
-        : (report.Total + report.Done, 2 * report.Total, $"{report.Stage}, {Rate(report)}");
+    /// <summary>Returns the progress of a scrub's current step. The pace of the comparison says nothing about that of the verification.</summary>
+    public static (long Done, long Total, string Text) Describe(ScrubReport report) => report.Stage switch
+    {
+        "waiting" => (0, report.Total, "waiting for the current background check"),
+        "comparing" => (report.Compared, report.Total, "step 1 of 2: comparing"),
+        _ => (report.Done, report.Total, $"step 2 of 2: {report.Stage}, {Rate(report)}"),
+    };
 
     /// <summary>Waits for the end of a running scrub.</summary>
     /// <exception cref="CliException">The wait was cancelled, which does not stop the scrub.</exception>

@@ -42,13 +42,16 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
 
     /// <summary>Reads the audit log, and checks each subscriber for whom the operator created a password.</summary>
     /// <exception cref="AdministrationException">The audit log cannot be read.</exception>
-    public static async Task<KnownPasswords> FindAsync(AdministrationClient client, string name, CancellationToken cancellationToken)
+    public static async Task<KnownPasswords> FindAsync(
+        AdministrationClient client, string name, Func<long, long, Task> showProgressAsync, CancellationToken cancellationToken)
     {
         var (found, unknown) = (new List<KnownPassword>(), new List<string>());
         var orders = await ReadOrdersAsync(client, cancellationToken).ConfigureAwait(false);
         var makings = orders.SelectMany(order => order.For.Select(id => new Making(id, order.What, order.By, order.At)));
-        foreach (var about in makings.GroupBy(order => order.Id).Where(about => about.Any(order => order.By == name)).OrderBy(about => about.Key, StringComparer.Ordinal))
+        var subscribers = makings.GroupBy(order => order.Id).Where(about => about.Any(order => order.By == name)).ToList();
+        foreach (var (done, about) in subscribers.OrderBy(about => about.Key, StringComparer.Ordinal).Index())
         {
+            await showProgressAsync(done, subscribers.Count).ConfigureAwait(false);
             try
             {
                 var subscriber = await client.GetSubscriberAsync(about.Key, cancellationToken).ConfigureAwait(false);

@@ -6,20 +6,35 @@ namespace OrleansPim.Cli.Output;
 /// <remarks>Spectre's own column counts the first report as work done in an instant. Thread-safe.</remarks>
 internal sealed class ProgressLabel(TimeProvider time)
 {
-    /// <summary>A pace that was measured for less time than this is too uncertain.</summary>
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(2);
+    /// <summary>The time between two estimates, which keeps the label readable.</summary>
+    private static readonly TimeSpan Gap = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
-    private readonly ObservedPace _pace = new(time);
-    private readonly long _startedAt = time.GetTimestamp();
+    private ObservedPace _pace = new(time);
+    private long _estimatedAt = time.GetTimestamp();
+    private string? _estimate;
 
     /// <summary>Records a report, and returns its text, with the time left if that is known.</summary>
     public string Describe(long done, long total, string text)
     {
-        double perSecond;
         lock (_gate)
-            perSecond = _pace.Observe(done);
-        var isKnown = perSecond > 0 && total > done && time.GetElapsedTime(_startedAt) >= WarmUp;
-        return isKnown ? $"{text}; {TimeLeft.DescribeRest(total - done, perSecond)}" : text;
+        {
+            // A wait before the work begins says nothing about its pace.
+            if (done == 0)
+                _pace = new ObservedPace(time);
+            var perSecond = done == 0 ? 0 : _pace.Observe(done);
+            if (perSecond == 0 || done >= total)
+            {
+                _estimate = null;
+                _estimatedAt = time.GetTimestamp();
+            }
+            else if (time.GetElapsedTime(_estimatedAt) >= Gap)
+            {
+                _estimate = TimeLeft.DescribeRest(total - done, perSecond);
+                _estimatedAt = time.GetTimestamp();
+            }
+
+            return _estimate is null ? text : $"{text}; {_estimate}";
+        }
     }
 }

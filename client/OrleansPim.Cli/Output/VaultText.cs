@@ -17,14 +17,12 @@ internal static class VaultText
         : string.Create(
             CultureInfo.InvariantCulture,
             $"Subscribers whose changes wait for their own photos: {report.WaitingForPhotos:N0}; whose earlier photos are being checked: "
-            + $"{report.Unchecked:N0}. All others are {Duration(Math.Max(0, report.SecondsBehind - report.SecondsOfPhotoDelay))} behind.");
+            + $"{report.Unchecked:N0}.{DescribeOthers(report)}");
 
-    /// <summary>Describes how many subscribers are still to be compared with the vault; <see langword="null"/> if none, or after a failure.</summary>
-    public static string? CatchUp(VaultReport report) => report is not { Error: null, Postponed.Count: 0, Unexamined: > 0 }
-        ? null
-        : string.Create(
-            CultureInfo.InvariantCulture,
-            $"New changes are being backed up, but the lag falls only when {report.Unexamined:N0} more subscribers have been compared with the vault.");
+    /// <summary>Explains that subscribers are still to be compared with the vault; <see langword="null"/> if none are, or after a failure.</summary>
+    public static string? CatchUp(VaultReport report) => report is { Error: null, Postponed.Count: 0, Unexamined: > 0 }
+        ? "New changes are being backed up, but the lag falls only when all subscribers have been compared with the vault."
+        : null;
 
     /// <summary>Describes the last restore test (rehearsal), and the period within which all subscribers were tested.</summary>
     public static string Rehearsals(VaultReport report) => report switch
@@ -75,12 +73,18 @@ internal static class VaultText
 
     private static string Describe(VaultReport report)
     {
-        if (Photos(report) is { } photos)
+        var photos = Photos(report);
+        if (report.CompleteAt is null && (photos is not null || report.Unexamined > 0))
+            return $"No backup has completed since the node started. {photos}".TrimEnd();
+        if (photos is not null)
             return $"The vault's photos are up to {Duration(report.SecondsBehind)} behind. {photos}";
-        if (report is { CompleteAt: null, Unexamined: > 0 })
-            return "No backup has completed since the node started.";
         return report.CompleteAt is null ? "The vault has not been updated since the node started." : $"The vault is {Duration(report.SecondsBehind)} behind.";
     }
+
+    // Until a run has examined all subscribers, the reported lag is only the uptime.
+    private static string DescribeOthers(VaultReport report) => report is { CompleteAt: null, SecondsOfPhotoDelay: 0 }
+        ? string.Empty
+        : $" All others are {Duration(Math.Max(0, report.SecondsBehind - report.SecondsOfPhotoDelay))} behind.";
 
     private static string Capacity(VaultReport report) => report.RestoreShards switch
     {

@@ -26,11 +26,7 @@ internal static class TimeLeft
     public static string DescribeRest(long rest, double perSecond) => $"about {RestoreProgress.Describe(Of(rest, perSecond))} left";
 
     /// <summary>Returns the time left; <see langword="null"/> if the total or the pace is unknown.</summary>
-    public static TimeSpan? Estimate(long done, long? total, TimeSpan elapsed)
-    {
-        var perSecond = PaceOf(done, elapsed);
-        return total > done && perSecond > 0 ? Of(total.Value - done, perSecond) : null;
-    }
+    public static TimeSpan? Estimate(long done, long? total, double perSecond) => total > done && perSecond > 0 ? Of(total.Value - done, perSecond) : null;
 
     private static double PaceOf(long done, TimeSpan elapsed) => elapsed > TimeSpan.Zero ? done / elapsed.TotalSeconds : 0;
 

@@ -70,6 +70,16 @@ internal sealed class HeadWatch
             _open.TrimExcess();
     }
 
+    /// <summary>Makes a ledger urgent if no backup has examined its last listed version.</summary>
+    /// <returns>Whether that is so, or may be so because no listing has succeeded yet.</returns>
+    public bool ExpediteIfOpen(LedgerId ledger)
+    {
+        var isOpen = _open.ContainsKey(ledger.Value);
+        if (isOpen)
+            Expedite(ledger);
+        return isOpen || _current.Count == 0;
+    }
+
     /// <summary>Marks a ledger as changed and urgent.</summary>
     public void Expedite(LedgerId ledger) => _open[ledger.Value] = true;
 

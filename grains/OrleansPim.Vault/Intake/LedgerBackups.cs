@@ -46,6 +46,9 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
         _checksAll = true;
     }
 
+    /// <inheritdoc cref="HeadWatch.ExpediteIfOpen"/>
+    public bool ExpediteIfUnexamined(LedgerId ledger) => _heads.ExpediteIfOpen(ledger);
+
     /// <summary>Backs up the changed ledgers, and then the backlog.</summary>
     /// <param name="target">The regions, and the vault.</param>
     /// <param name="startedAt">The run's start.</param>
@@ -62,7 +65,11 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
         AddDueChecks(changes);
         var (unexamined, hasMetOutage) = await TakeChangesAsync(target, changes, limits, postponed, cancellationToken);
         progress.Photos.Continue(PhotosLabel, _backlog.Count);
-        var hasMorePhotos = await TakeBacklogAsync(target, limits.StartPhotos(), postponed, cancellationToken);
+
+        // The backlog may hold every ledger, and an outage would postpone each of them.
+        var hasMorePhotos = false;
+        if (!hasMetOutage)
+            hasMorePhotos = await TakeBacklogAsync(target, limits.StartPhotos(), postponed, cancellationToken);
         progress.Photos.Continue(PhotosLabel, _backlog.Count);
 
         if (postponed.Count == 0 && unexamined.Count == 0)

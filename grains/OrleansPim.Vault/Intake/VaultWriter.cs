@@ -260,9 +260,25 @@ internal sealed class VaultWriter : IAsyncDisposable
         await _rehearsals.DisposeAsync();
     }
 
-    /// <summary>Whether the runs so far have found a fork of a ledger, in the regions or in the vault. It may be called during a run.</summary>
-    public bool HasFork(LedgerId ledger) =>
-        _ledgers.Forked.Contains(ledger.Value) || Index.Tips.Subscribers.GetValueOrDefault(ledger.Value)?.ForkTip is not null;
+    /// <summary>Whether the ledger's head shows that the vault has exactly its history, so that it has no fork. It may be called during a run.</summary>
+    /// <returns><see langword="false"/> also if the head cannot be read.</returns>
+    public async Task<bool> IsBackedUpAsync(LedgerId ledger, CancellationToken cancellationToken)
+    {
+        if (HasFork(ledger) || !Index.Tips.Subscribers.TryGetValue(ledger.Value, out var tip))
+            return false;
+        try
+        {
+            return await new LedgerIntake(ReadOnlyRegions.Of(_settings), tip, NewSink()).IsBackedUpAsync(cancellationToken);
+        }
+        catch (ReplicationException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Has the next run examine a ledger first, if the runs so far cannot tell whether it has a fork.</summary>
+    /// <returns>Whether they cannot.</returns>
+    public bool ExpediteIfUnexamined(LedgerId ledger) => !HasFork(ledger) && _ledgers.ExpediteIfUnexamined(ledger);
 
     /// <summary>Finds where a subscriber's histories in the regions and in the vault diverge.</summary>
     /// <returns><see langword="null"/> if the subscriber has no fork, neither in the regions nor in the vault.</returns>
@@ -328,6 +344,9 @@ internal sealed class VaultWriter : IAsyncDisposable
         await AdoptAsync(await ServiceSecrets.FindKnownAsync(_store, _keys.Seals, Unsealed, cancellationToken), cancellationToken);
         _lookedAt = now;
     }
+
+    private bool HasFork(LedgerId ledger) =>
+        _ledgers.Forked.Contains(ledger.Value) || Index.Tips.Subscribers.GetValueOrDefault(ledger.Value)?.ForkTip is not null;
 
     private PackSink NewSink() => new(_store, Index, _keys, _settings.Time, _rehearsals.Add) { OnFailure = () => _isWriteUncertain = true };
 

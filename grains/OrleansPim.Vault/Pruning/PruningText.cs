@@ -17,7 +17,7 @@ internal static class PruningText
         result.Missing is var (missing, first)
             ? Invariant($"Packs that were already missing: {missing:N0}, beginning with {first}. So some points in time since ")
                 + Invariant($"{result.Horizon.UtcDateTime:yyyy-MM-dd HH:mm} UTC may not be restorable. Restore those files from a copy of the vault.")
-            : Invariant($"Every subscriber can be restored to any point in time since {result.Horizon.UtcDateTime:yyyy-MM-dd HH:mm} UTC."),
+            : Invariant($"The vault keeps every point in time that it has backed up since {result.Horizon.UtcDateTime:yyyy-MM-dd HH:mm} UTC."),
         result.Protected > 0 ? Invariant($"The storage still protects {result.Protected:N0} packs; a later pruning deletes them.") : null,
         result.Kept > 0
             ? Invariant($"{result.Kept:N0} old packs stay, because a subscriber in them has an open fork, a gap, damaged data or a key that awaits erasure. ")

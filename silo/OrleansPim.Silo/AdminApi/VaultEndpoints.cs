@@ -162,11 +162,9 @@ internal static class VaultEndpoints
     private static async Task<Results<Ok<VaultForkReport>, ProblemHttpResult>> InspectAsync(string id, VaultKeeper keeper, CancellationToken cancellationToken) =>
         await FindAsync(keeper, SubscriberId.Parse(id), cancellationToken) is { } report
             ? TypedResults.Ok(report)
-            : TypedResults.Problem(DescribeNoFork(id, keeper.State), statusCode: StatusCodes.Status404NotFound);
-
-    private static string DescribeNoFork(string id, VaultState state) => state is { CompleteWithoutPhotosAt: not null, Unexamined: 0, Postponed.Count: 0 }
-        ? $"Subscriber {id} has no fork: at the last backup, the data in the regions continued the history in the vault."
-        : $"No fork of subscriber {id} has been found, but the backup has not compared all subscribers yet. To wait for that: pim vault run";
+            : TypedResults.Problem(
+                $"Subscriber {id} has no fork: at the last backup, the data in the regions continued the history in the vault.",
+                statusCode: StatusCodes.Status404NotFound);
 
     private static Task<IResult> AcceptAsync(
         [FromBody] string[] ids, string reason, bool? dryRun, HttpContext http, SubscriberRound round, VaultKeeper keeper, AdminRequest admin,

@@ -64,7 +64,7 @@ internal static class Adviser
         var found = (answer.Findings ?? JudgeOlderProcess(answer)).Where(finding => !Array.Exists(Shared, kind => kind.Matches(finding)));
         if (report.Silence is null)
             return found.Select(finding => Relay(finding, report.Url));
-        var behind = TimeSpan.FromSeconds(report.SecondsBehind) - (answer.Facts?.PhotoDelay ?? TimeSpan.Zero);
+        var behind = answer.BehindWithoutPhotos;
         var late = JudgeDelay(behind, TimeSpan.FromSeconds(report.SecondsOfInterval), isExact: report.CompleteAt is not null);
         var silent = (answer.SilentFor > LongSilence ? VaultSilent : ProcessSilent).Report(report.Describe(), VaultSilent.Step) with { IsAboutVault = true };
         return [silent, .. late.UnionBy(found, finding => finding.Kind).Select(finding => Relay(finding, report.Url))];

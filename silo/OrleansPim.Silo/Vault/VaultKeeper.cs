@@ -153,15 +153,26 @@ internal sealed partial class VaultKeeper(
 
     /// <summary>Finds where a subscriber's histories in the regions and in the vault diverge.</summary>
     /// <returns><see langword="null"/> if the subscriber has no fork.</returns>
-    /// <exception cref="PimException">The vault or the regions cannot be read now.</exception>
+    /// <exception cref="PimException">The vault or the regions cannot be read now, or no run has examined the subscriber yet.</exception>
     public async Task<ForkFindings?> InspectForkAsync(SubscriberId subscriber, CancellationToken cancellationToken)
     {
-        // Only a fork needs the turn, which a running backup may hold for minutes.
+        // Most ledgers are answered without the turn, which a running backup may hold for minutes.
         var ledger = new LedgerId(subscriber.Value);
-        var hasFork = await _scheduler.StartNew(() => _vault?.Writer.HasFork(ledger), cancellationToken);
-        if (hasFork == false)
+        if (await _scheduler.StartNew(IsBackedUpAsync, cancellationToken).Unwrap())
             return null;
-        return await AskAsync(writer => writer.InspectAsync(ledger, cancellationToken), cancellationToken);
+        return await AskAsync(InspectAsync, cancellationToken);
+
+        Task<bool> IsBackedUpAsync()
+        {
+            RegionTraffic.AttributeTo(TrafficCause.Vault);
+            return _vault?.Writer.IsBackedUpAsync(ledger, cancellationToken) ?? Task.FromResult(false);
+        }
+
+        Task<ForkFindings?> InspectAsync(VaultWriter writer) => writer.ExpediteIfUnexamined(ledger)
+            ? throw new UnavailableException(
+                $"Subscriber {subscriber} has not been compared with the vault yet, so it is unknown whether there is a fork. "
+                + "The next backup run compares it first. If this lasts, 'pim vault status' has the cause.")
+            : writer.InspectAsync(ledger, cancellationToken);
     }
 
     /// <summary>Accepts the regions' side of a subscriber's fork as the valid history.</summary>
@@ -365,7 +376,7 @@ internal sealed partial class VaultKeeper(
             _vault = await OpenAsync(configuration.Deployment, mayBegin, cancellationToken);
 
             // This may be a new vault, which has nothing of the former one.
-            _state = _state with { CompleteAt = null };
+            _state = _state with { CompleteAt = null, CompleteWithoutPhotosAt = null };
         }
 
         _vault.Writer.Patience = patience;

@@ -23,12 +23,12 @@ public sealed class PhotoVolumeTests
     }
 
     [Theory]
-    [InlineData("waiting", 0, 0, 0), InlineData("comparing", 40, 0, 40), InlineData("verifying", 0, 30, 130), InlineData("done", 0, 100, 200)]
-    public void The_bar_of_a_scrub_covers_the_comparison_and_the_verification(string stage, long compared, long verified, long expected)
+    [InlineData("waiting", 0, 0, 0), InlineData("comparing", 40, 0, 40), InlineData("verifying", 0, 30, 30), InlineData("done", 0, 100, 100)]
+    public void The_bar_of_a_scrub_begins_again_with_the_verification(string stage, long compared, long verified, long expected)
     {
         var (done, total, _) = ScrubCommand.Describe(new ScrubReport(stage, verified, Total: 100, 0, 0, 0, Seconds: 1) { Compared = compared });
 
-        Assert.Equal((expected, 200), (done, total));
+        Assert.Equal((expected, 100), (done, total));
     }
 
     [Fact]
@@ -43,5 +43,6 @@ public sealed class PhotoVolumeTests
         var summary = VaultText.Summarize(report);
 
         Assert.Matches("photos are up to 2 h behind.+their own photos: 2;.+All others are 60 s behind", summary);
+        Assert.DoesNotContain("behind", VaultText.Summarize(report with { CompleteAt = null, SecondsOfPhotoDelay = 0 }), StringComparison.Ordinal);
     }
 }

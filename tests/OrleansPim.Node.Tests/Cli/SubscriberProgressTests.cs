@@ -100,12 +100,43 @@ public sealed class SubscriberProgressTests : IDisposable
     public void Bar_that_joins_running_work_estimates_only_from_what_it_has_seen()
     {
         var label = new ProgressLabel(_clock);
+        label.Describe(0, 1_000_000, "waiting");
+        _clock.Advance(TimeSpan.FromSeconds(13));
         Assert.Equal("comparing", label.Describe(180_000, 1_000_000, "comparing"));
 
         _clock.Advance(TimeSpan.FromSeconds(10));
 
         Assert.Equal("comparing; about 14 min left", label.Describe(190_000, 1_000_000, "comparing"));
         Assert.Equal("begun again", label.Describe(185_000, 1_000_000, "begun again"));
+    }
+
+    [Fact]
+    public void Pace_follows_work_that_has_slowed_down()
+    {
+        var pace = new ObservedPace(_clock);
+        var done = 0L;
+        var seen = new List<double> { pace.Observe(done) };
+
+        foreach (var perSecond in (int[])[1_000, 1_000, 100, 100, 100, 100])
+        {
+            _clock.Advance(TimeSpan.FromSeconds(30));
+            done += 30 * perSecond;
+            seen.Add(pace.Observe(done));
+        }
+
+        Assert.Equal([0, 1_000, 1_000, 700, 100, 100, 100], seen);
+    }
+
+    [Fact]
+    public async Task Work_on_a_known_list_shows_its_own_total()
+    {
+        var progress = NewProgress();
+        await progress.ShowCheckedAsync(0, 120);
+        _clock.Advance(TimeSpan.FromSeconds(1));
+
+        await progress.ShowCheckedAsync(20, 120);
+
+        Assert.Equal(["Subscribers checked: 20 of about 120; about 5 s left."], Lines);
     }
 
     [Fact]
@@ -120,9 +151,9 @@ public sealed class SubscriberProgressTests : IDisposable
         Assert.StartsWith("The scrub continues", interruption.Message, StringComparison.Ordinal);
     }
 
-    [Theory, InlineData(10, 40L, 5, 15.0), InlineData(0, 40L, 5, null), InlineData(10, null, 5, null), InlineData(40, 40L, 5, null)]
-    public void Time_left_needs_a_pace_and_a_total(long done, long? total, double elapsed, double? expected) =>
-        Assert.Equal(expected, TimeLeft.Estimate(done, total, TimeSpan.FromSeconds(elapsed))?.TotalSeconds);
+    [Theory, InlineData(10, 40L, 2, 15.0), InlineData(10, 40L, 0, null), InlineData(10, null, 5, null), InlineData(40, 40L, 5, null)]
+    public void Time_left_needs_a_pace_and_a_total(long done, long? total, double perSecond, double? expected) =>
+        Assert.Equal(expected, TimeLeft.Estimate(done, total, perSecond)?.TotalSeconds);
 
     [Theory]
     [InlineData(10, null, 5, "10")]

@@ -75,7 +75,9 @@ public sealed class CatchUpTests : IDisposable
         var result = await pruner.RunAsync(isDryRun: false, Stop);
 
         Assert.Contains(steps, step => step is { Label: "Reading the newest packs", Total: > 1 });
-        Assert.Contains(steps, step => step is { Total: 3 } && step.Label.StartsWith("Pass 3", StringComparison.Ordinal));
+        foreach (var pass in (string[])["Pass 2", "Pass 3"])
+            Assert.Contains(steps, step => step is { Total: 3, Done: > 0 } && step.Label.StartsWith(pass, StringComparison.Ordinal));
+        Assert.Contains(steps, step => step is { Total: 3 } && step.Label.StartsWith("Pass 1", StringComparison.Ordinal));
         Assert.Equal(("Deleting packs", result.Packs), (pruner.Activity.Current!.Label, pruner.Activity.Current.Done));
 
         Task RecordAsync(string name)
@@ -137,12 +139,14 @@ public sealed class CatchUpTests : IDisposable
         Assert.True(await IsBackedUpAsync(Eve));
     });
 
-    [Fact]
-    public Task An_outage_ends_the_catch_up_and_leaves_most_ledgers_to_later_runs() => LiveAsync(async () =>
+    [Theory, InlineData(false), InlineData(true)]
+    public Task An_outage_ends_the_catch_up_and_leaves_most_ledgers_to_later_runs(bool checksContent) => LiveAsync(async () =>
     {
         foreach (var number in Enumerable.Range(0, 300))
             await _aged.Cluster.DriveAsync(new VaultedSubscriber(_aged.Cluster, _aged.Vault.Store, $"k{number}").World.ProvisionAsync());
         await _aged.Kept.RunAsync();
+        if (checksContent)
+            await LosePackAsync();
         _aged.Kept.Reopen();
         foreach (var store in _aged.Cluster.Faults)
             store.FailsRead = key => key.Value.StartsWith(LedgerKeys.HeadPrefix, StringComparison.Ordinal);
@@ -154,7 +158,9 @@ public sealed class CatchUpTests : IDisposable
 
         // The next run waits, as it does after any postponement.
         Assert.Equal((256, 47, false), (failed.Postponed.Count, failed.Unexamined, failed.HasMore));
-        Assert.Equal((0, 46), (next.Postponed.Count, next.Unexamined));
+        Assert.Equal(checksContent ? 303 : 0, failed.Unchecked);
+        Assert.Empty(next.Postponed);
+        Assert.True(checksContent || next.Unexamined == 46);
     });
 
     [Fact]

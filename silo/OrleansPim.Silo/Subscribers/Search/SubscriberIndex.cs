@@ -33,6 +33,7 @@ internal sealed class SubscriberIndex(
     private Task _round = Task.CompletedTask;
     private long? _began;
     private long _listed;
+    private ObservedPace _pace = new(time);
 
     /// <summary>Up to this many subscribers, a result is current only if it covers all changes that were acknowledged before the request.</summary>
     public int Few { get; init; } = 20_000;
@@ -78,7 +79,7 @@ internal sealed class SubscriberIndex(
             if (hasLastRoundFailed || Progress is not { } read)
                 return null;
             var elapsed = time.GetElapsedTime(_began!.Value);
-            return elapsed < WarmUp ? null : TimeLeft.Estimate(read, subscribers, elapsed);
+            return elapsed < WarmUp ? null : TimeLeft.Estimate(read, subscribers, _pace.Observe(read));
         }
     }
 
@@ -92,6 +93,7 @@ internal sealed class SubscriberIndex(
             {
                 _began = time.GetTimestamp();
                 Interlocked.Exchange(ref _listed, 0);
+                _pace = new ObservedPace(time);
                 _round = RunAsync(_began.Value);
             }
         }
@@ -131,6 +133,7 @@ internal sealed class SubscriberIndex(
                 var changed = listed.FindAll(one => one.Entry?.IsCurrent(one.Stamps) != true);
                 Interlocked.Add(ref _listed, listed.Count - changed.Count);
                 unread += await ReadAsync(changed);
+                ObservePace();
                 parts.Add(listed.Select(one => one.Entry!.Value).TakeWhile(entry => (free -= entry.Memory) >= 0).ToArray());
                 if (free < 0)
                     break;
@@ -148,6 +151,12 @@ internal sealed class SubscriberIndex(
             // Searches are reported as incomplete until a round has read all subscribers.
             _view = _view with { WholeAt = null, Unread = null };
         }
+    }
+
+    private void ObservePace()
+    {
+        lock (_gate)
+            _pace.Observe(Interlocked.Read(ref _listed));
     }
 
     // Keys, pages and entries are all in the order of ids.

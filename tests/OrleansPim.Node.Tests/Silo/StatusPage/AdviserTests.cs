@@ -98,6 +98,21 @@ public sealed class AdviserTests
         Assert.Equal(3, Adviser.Judge(StatusViews.Healthy with { Regions = late }).Count(advice => advice.Kind == "scrub-overdue"));
     }
 
+    [Fact]
+    public void Silent_vault_process_that_never_completed_a_backup_is_late_even_for_a_young_silo()
+    {
+        var facts = new BackupFacts(TimeSpan.FromDays(3), TimeSpan.FromMinutes(5), Forked: 0, Error: null)
+        {
+            HasCompleted = false,
+            PhotoDelay = TimeSpan.FromDays(3),
+        };
+        var report = new VaultContactReport("http://vault/", CompleteAt: null, SecondsBehind: 3_600, 300, "Refused");
+
+        var findings = Adviser.JudgeVaultProcess(new VaultAnswer(report) { Facts = facts, Findings = [], SilentFor = TimeSpan.FromMinutes(20) });
+
+        Assert.Contains(findings, finding => finding.Sentence.Contains("at least 20 min behind", StringComparison.Ordinal));
+    }
+
     [Theory, InlineData(195, false), InlineData(196, true)]
     public void Backup_that_has_stopped_for_hours_needs_an_operator_now(int minutes, bool isUrgent)
     {

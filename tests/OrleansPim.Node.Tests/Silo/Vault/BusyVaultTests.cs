@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.Silo.StatusPage;
 using OrleansPim.Silo.Vault;
 using OrleansPim.TestKit;
@@ -7,18 +8,20 @@ using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Vault;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Recovery;
+using OrleansPim.Vault.Secrets;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Silo.Vault;
 
-/// <summary>Goal: commands answer or show progress while the vault is busy. Method: a real node whose reads of packs wait for the test.</summary>
+/// <summary>Goal: commands answer or show progress while the vault is busy. Method: a real node whose vault waits for the test, or fails.</summary>
 [Trait("Category", "Slow")]
 public sealed class BusyVaultTests : IAsyncLifetime
 {
     private readonly RunningNode _node = new();
     private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile bool _isHeld;
+    private volatile string? _heldFolder;
+    private volatile bool _failsWrites;
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -28,8 +31,8 @@ public sealed class BusyVaultTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var folder = new WatchedVault(new VaultFolder(Path.Combine(_node.Folder, "vault"))) { BeforeRead = HoldAsync };
-        _node.ReplaceServices = services => services.AddSingleton<IVaultStore>(new LockedVault(folder, []));
+        var folder = new WatchedVault(new VaultFolder(Path.Combine(_node.Folder, "vault"))) { BeforeRead = HoldAsync, Discards = FailIfAsked };
+        _node.ReplaceServices = services => services.AddSingleton<IVaultStore>(_ => new LockedVault(folder, []));
         await _node.InitializeAsync();
         await CommandLine.AddPhoneAsync(_node, "ann");
         Assert.NotNull((await Keeper.RunAsync()).CompleteAt);
@@ -44,7 +47,7 @@ public sealed class BusyVaultTests : IAsyncLifetime
     [Fact]
     public async Task Subscriber_without_a_fork_is_answered_during_a_backup()
     {
-        _isHeld = true;
+        _heldFolder = PackName.Folder;
         var run = Keeper.RunAsync();
         await _reached.Task.WaitAsync(Stop);
 
@@ -55,9 +58,54 @@ public sealed class BusyVaultTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Subscriber_whom_no_run_has_examined_is_not_reported_as_having_no_fork()
+    {
+        await CommandLine.AddPhoneAsync(_node, "bob");
+        await Keeper.RunAsync();
+        _failsWrites = true;
+        Assert.Equal(0, (await CommandLine.RunAsync(_node, "device", "add", "bob", "laptop")).ExitCode);
+        Assert.NotNull((await Keeper.RunAsync()).Error);
+
+        var forks = await CommandLine.RunAsync(_node, "vault", "forks", "bob");
+        var accepted = await CommandLine.RunAsync(_node, "vault", "accept-fork", "ann", "bob", "--reason", "a test");
+        _failsWrites = false;
+        await Keeper.RunAsync();
+
+        Assert.Equal((4, 1), (forks.ExitCode, accepted.ExitCode));
+        Assert.Contains("has not been compared with the vault yet", forks.Error, StringComparison.Ordinal);
+        Assert.Equal(3, (await CommandLine.RunAsync(_node, "vault", "forks", "bob")).ExitCode);
+    }
+
+    [Fact]
+    public async Task Fork_that_the_running_backup_will_find_is_shown()
+    {
+        var older = $"{_node.DataPath}.old";
+        await _node.StopAsync();
+        NewerRegionsTests.Copy(_node.DataPath, older);
+        await _node.StartAsync();
+        await _node.AwaitReadyAsync();
+        await CommandLine.RunAsync(_node, "device", "add", "ann", "laptop");
+        await Keeper.RunAsync();
+        await _node.StopAsync();
+        Directory.Delete(_node.DataPath, recursive: true);
+        Directory.Move(older, _node.DataPath);
+        await _node.StartAsync();
+        await _node.AwaitReadyAsync();
+        _heldFolder = ServiceSecrets.Folder;
+        var run = Keeper.RunAsync();
+        await _reached.Task.WaitAsync(TimeSpan.FromMinutes(1), Stop);
+
+        var fork = Keeper.InspectForkAsync(SubscriberId.Parse("ann"), Stop);
+        _released.SetResult();
+
+        Assert.NotNull(await fork);
+        Assert.Equal(["ann"], (await run).Forked);
+    }
+
+    [Fact]
     public async Task Restore_of_one_subscriber_reports_how_far_it_has_read_the_vault()
     {
-        _isHeld = true;
+        _heldFolder = PackName.Folder;
         var restore = CommandLine.RunAsync(_node, "vault", "restore", "ann", "--dry-run");
 
         await Eventually.HoldsAsync(
@@ -68,9 +116,11 @@ public sealed class BusyVaultTests : IAsyncLifetime
         Assert.Null(Report.ReadProgress);
     }
 
+    private bool FailIfAsked(string name) => _failsWrites ? throw new VaultUnavailableException($"{name} cannot be written.") : false;
+
     private Task HoldAsync(string name)
     {
-        if (!_isHeld || !name.StartsWith(PackName.Folder, StringComparison.Ordinal))
+        if (_heldFolder is not { } folder || !name.StartsWith(folder, StringComparison.Ordinal))
             return Task.CompletedTask;
         _reached.TrySetResult();
         return _released.Task;
