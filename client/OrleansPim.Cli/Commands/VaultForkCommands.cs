@@ -28,7 +28,7 @@ internal static class VaultForkCommands
             (client, parsed, _, cancellationToken) =>
                 context.NewProgress(client).FollowBackupAsync(CollectAsync(client, parsed.GetValue(id), cancellationToken), cancellationToken),
             Print,
-            static forks => forks.Count == 0 ? ExitCode.Ok : ExitCode.Failed);
+            static forks => forks.Count > 0 ? ExitCode.Failed : forks.IsComplete ? ExitCode.Ok : ExitCode.Unavailable);
         return command;
     }
 
@@ -61,7 +61,9 @@ internal static class VaultForkCommands
         var shown = new List<VaultForkReport>();
         foreach (var forked in vault.Forked.Concat(vault.AbandonedForks).Take(MaximumShown))
             shown.Add(await client.GetVaultForkAsync(forked, cancellationToken).ConfigureAwait(false));
-        return new ForkList(vault.Forked.Count + vault.AbandonedForks.Count, shown, vault.Accepted);
+        var hasComparedAll = vault is { CompleteAt: not null } or { SecondsOfPhotoDelay: > 0 };
+        var isCurrent = vault is { Error: null, Unexamined: 0, Postponed.Count: 0 };
+        return new ForkList(vault.Forked.Count + vault.AbandonedForks.Count, shown, vault.Accepted) { IsComplete = hasComparedAll && isCurrent };
     }
 
     private static void Print(Printer printer, ForkList forks)
@@ -87,9 +89,12 @@ internal static class VaultForkCommands
             printer.Line("Restore the items that only the vault's valid history has: pim vault restore ID --only-missing.");
         if (forks.Shown.Any(fork => fork.Abandoned.Count > 0))
             printer.Line("Restore the items of a fork that only the vault has: pim vault restore ID --from-fork.");
-        printer.Line(forks.Count == 0
-            ? "No history in the regions diverges from the backup."
-            : "To settle a fork, accept the history in the regions: pim vault accept-fork ID --reason TEXT.");
+        if (forks.Count > 0)
+            printer.Line("To settle a fork, accept the history in the regions: pim vault accept-fork ID --reason TEXT.");
+        if (!forks.IsComplete)
+            printer.Line("INCOMPLETE: the backup has not compared all subscribers, so there may be more forks. To wait for that: pim vault run");
+        else if (forks.Count == 0)
+            printer.Line("No history in the regions diverges from the backup.");
     }
 
     private static void PrintDivergence(Printer printer, VaultForkReport fork)
@@ -125,5 +130,9 @@ internal static class VaultForkCommands
     /// <param name="Count">The number of forks.</param>
     /// <param name="Shown">The details of the first forks.</param>
     /// <param name="Accepted">The accepted forks, with the time and the reason.</param>
-    private sealed record ForkList(int Count, IReadOnlyList<VaultForkReport> Shown, IReadOnlyDictionary<string, string> Accepted);
+    private sealed record ForkList(int Count, IReadOnlyList<VaultForkReport> Shown, IReadOnlyDictionary<string, string> Accepted)
+    {
+        /// <summary>Whether the backups have examined all subscribers in question.</summary>
+        public bool IsComplete { get; init; } = true;
+    }
 }

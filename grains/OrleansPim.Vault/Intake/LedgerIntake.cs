@@ -79,9 +79,16 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     {
         if (known is not { Tip.Sequence: > 0, IsEnded: false, Farthest: null })
             return false;
+        return await ReadNewestAsync(cancellationToken) == known.Tip;
+    }
+
+    /// <summary>Reads the newest entry's place from the head; <see langword="null"/> if no region has the ledger.</summary>
+    /// <exception cref="ReplicationException">The ledger cannot be read now, or cannot be trusted.</exception>
+    public async Task<EntryChain?> ReadNewestAsync(CancellationToken cancellationToken)
+    {
         await using var register = settings.NewRegister(_blobs.Keys.Head);
         var value = await register.ReadAsync(cancellationToken);
-        return value is { } found && LedgerHead.Read(known.Subscriber, found.Payload).Chain == known.Tip;
+        return value is { } found ? LedgerHead.Read(known.Subscriber, found.Payload).Chain : null;
     }
 
     /// <summary>Accepts a fork: stores the ledger's current state as the valid history, overruling the vault's.</summary>

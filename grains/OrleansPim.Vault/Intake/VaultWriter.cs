@@ -276,9 +276,27 @@ internal sealed class VaultWriter : IAsyncDisposable
         }
     }
 
-    /// <summary>Has the next run examine a ledger first, if the runs so far cannot tell whether it has a fork.</summary>
-    /// <returns>Whether they cannot.</returns>
-    public bool ExpediteIfUnexamined(LedgerId ledger) => !HasFork(ledger) && _ledgers.ExpediteIfUnexamined(ledger);
+    /// <summary>Explains why the runs so far cannot tell whether a ledger diverges, and has the next run examine it first.</summary>
+    /// <returns><see langword="null"/> if they can tell.</returns>
+    /// <exception cref="ReplicationException">The ledger cannot be read now.</exception>
+    public async Task<string?> FindDoubtAsync(LedgerId ledger, CancellationToken cancellationToken)
+    {
+        var known = Index.Tips.Subscribers.GetValueOrDefault(ledger.Value);
+        if (_ledgers.Forked.Contains(ledger.Value) || known is not { Tip.Sequence: > 0, IsEnded: false })
+            return null;
+        var intake = new LedgerIntake(ReadOnlyRegions.Of(_settings), known, NewSink());
+        if (await intake.ReadNewestAsync(cancellationToken) is not { } newest)
+            return $"The vault has subscriber {ledger.Value}, but no region has. So there is no history to compare with the vault's.";
+        if (newest == known.Tip)
+            return null;
+
+        // A ledger that is not ahead of the vault has diverged since its last backup.
+        var isUnexamined = _ledgers.ExpediteIfUnexamined(ledger);
+        if (!isUnexamined && newest.Sequence > known.Tip.Sequence)
+            return null;
+        return $"Subscriber {ledger.Value} has not been compared with the vault yet, so it is unknown whether there is a fork. "
+            + "Try again after the next backup run. If this lasts, 'pim vault status' has the cause.";
+    }
 
     /// <summary>Finds where a subscriber's histories in the regions and in the vault diverge.</summary>
     /// <returns><see langword="null"/> if the subscriber has no fork, neither in the regions nor in the vault.</returns>

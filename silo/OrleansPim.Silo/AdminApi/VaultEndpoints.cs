@@ -162,9 +162,7 @@ internal static class VaultEndpoints
     private static async Task<Results<Ok<VaultForkReport>, ProblemHttpResult>> InspectAsync(string id, VaultKeeper keeper, CancellationToken cancellationToken) =>
         await FindAsync(keeper, SubscriberId.Parse(id), cancellationToken) is { } report
             ? TypedResults.Ok(report)
-            : TypedResults.Problem(
-                $"Subscriber {id} has no fork: at the last backup, the data in the regions continued the history in the vault.",
-                statusCode: StatusCodes.Status404NotFound);
+            : TypedResults.Problem($"Subscriber {id} has no fork, as of the last backup.", statusCode: StatusCodes.Status404NotFound);
 
     private static Task<IResult> AcceptAsync(
         [FromBody] string[] ids, string reason, bool? dryRun, HttpContext http, SubscriberRound round, VaultKeeper keeper, AdminRequest admin,

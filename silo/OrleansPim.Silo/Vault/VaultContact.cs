@@ -139,17 +139,11 @@ internal sealed record VaultAnswer(VaultContactReport Report)
     /// <summary>The time since then, or else since the silo started.</summary>
     public TimeSpan SilentFor { get; init; }
 
-    /// <summary>The least lag of the subscribers who have no photos waiting.</summary>
-    /// <remarks>Before the process's first complete backup, its own figures and the report's count from different times.</remarks>
-    public TimeSpan BehindWithoutPhotos
-    {
-        get
-        {
-            var reported = TimeSpan.FromSeconds(Report.SecondsBehind) - (Facts?.PhotoDelay ?? TimeSpan.Zero);
-            var sinceItsStart = Facts is { HasCompleted: false } facts ? facts.BehindWithoutPhotos + SilentFor : reported;
-            return sinceItsStart > reported ? sinceItsStart : reported;
-        }
-    }
+    /// <summary>The lag of the subscribers who have no photos waiting.</summary>
+    /// <remarks>While photos keep the process's first backup incomplete, the report's lag and the photos' delay count from different times.</remarks>
+    public TimeSpan BehindWithoutPhotos => Facts is { HasCompleted: false, PhotoDelay.Ticks: > 0 } facts
+        ? facts.BehindWithoutPhotos + SilentFor
+        : TimeSpan.FromSeconds(Report.SecondsBehind) - (Facts?.PhotoDelay ?? TimeSpan.Zero);
 
     /// <summary>The process's findings; <see langword="null"/> from versions before 0.6.0, for which the properties below stand in.</summary>
     public IReadOnlyList<HealthFinding>? Findings { get; init; }

@@ -168,11 +168,12 @@ internal sealed partial class VaultKeeper(
             return _vault?.Writer.IsBackedUpAsync(ledger, cancellationToken) ?? Task.FromResult(false);
         }
 
-        Task<ForkFindings?> InspectAsync(VaultWriter writer) => writer.ExpediteIfUnexamined(ledger)
-            ? throw new UnavailableException(
-                $"Subscriber {subscriber} has not been compared with the vault yet, so it is unknown whether there is a fork. "
-                + "The next backup run compares it first. If this lasts, 'pim vault status' has the cause.")
-            : writer.InspectAsync(ledger, cancellationToken);
+        async Task<ForkFindings?> InspectAsync(VaultWriter writer)
+        {
+            if (await writer.FindDoubtAsync(ledger, cancellationToken) is { } doubt)
+                throw new UnavailableException(doubt);
+            return await writer.InspectAsync(ledger, cancellationToken);
+        }
     }
 
     /// <summary>Accepts the regions' side of a subscriber's fork as the valid history.</summary>

@@ -98,15 +98,15 @@ public sealed class AdviserTests
         Assert.Equal(3, Adviser.Judge(StatusViews.Healthy with { Regions = late }).Count(advice => advice.Kind == "scrub-overdue"));
     }
 
-    [Fact]
-    public void Silent_vault_process_that_never_completed_a_backup_is_late_even_for_a_young_silo()
+    [Theory, InlineData(1), InlineData(500)]
+    public void Silent_vault_process_whose_photos_lag_since_its_start_is_judged_by_its_own_figures(int hoursOfSilo)
     {
         var facts = new BackupFacts(TimeSpan.FromDays(3), TimeSpan.FromMinutes(5), Forked: 0, Error: null)
         {
             HasCompleted = false,
             PhotoDelay = TimeSpan.FromDays(3),
         };
-        var report = new VaultContactReport("http://vault/", CompleteAt: null, SecondsBehind: 3_600, 300, "Refused");
+        var report = new VaultContactReport("http://vault/", CompleteAt: null, SecondsBehind: hoursOfSilo * 3_600, 300, "Refused");
 
         var findings = Adviser.JudgeVaultProcess(new VaultAnswer(report) { Facts = facts, Findings = [], SilentFor = TimeSpan.FromMinutes(20) });
 

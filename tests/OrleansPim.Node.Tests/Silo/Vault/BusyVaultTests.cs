@@ -21,6 +21,7 @@ public sealed class BusyVaultTests : IAsyncLifetime
     private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string? _heldFolder;
+    private volatile string? _failsFolder;
     private volatile bool _failsWrites;
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -31,7 +32,13 @@ public sealed class BusyVaultTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var folder = new WatchedVault(new VaultFolder(Path.Combine(_node.Folder, "vault"))) { BeforeRead = HoldAsync, Discards = FailIfAsked };
+        var folder = new WatchedVault(new VaultFolder(Path.Combine(_node.Folder, "vault")))
+        {
+            BeforeRead = HoldAsync,
+            Discards = FailIfAsked,
+            IsUnreadable = name => _failsFolder is { } failing && name.StartsWith(failing, StringComparison.Ordinal),
+            IsThrottling = true,
+        };
         _node.ReplaceServices = services => services.AddSingleton<IVaultStore>(_ => new LockedVault(folder, []));
         await _node.InitializeAsync();
         await CommandLine.AddPhoneAsync(_node, "ann");
@@ -68,10 +75,11 @@ public sealed class BusyVaultTests : IAsyncLifetime
 
         var forks = await CommandLine.RunAsync(_node, "vault", "forks", "bob");
         var accepted = await CommandLine.RunAsync(_node, "vault", "accept-fork", "ann", "bob", "--reason", "a test");
+        var all = await CommandLine.RunAsync(_node, "vault", "forks");
         _failsWrites = false;
         await Keeper.RunAsync();
 
-        Assert.Equal((4, 1), (forks.ExitCode, accepted.ExitCode));
+        Assert.Equal((4, 1, 4), (forks.ExitCode, accepted.ExitCode, all.ExitCode));
         Assert.Contains("has not been compared with the vault yet", forks.Error, StringComparison.Ordinal);
         Assert.Equal(3, (await CommandLine.RunAsync(_node, "vault", "forks", "bob")).ExitCode);
     }
@@ -79,27 +87,44 @@ public sealed class BusyVaultTests : IAsyncLifetime
     [Fact]
     public async Task Fork_that_the_running_backup_will_find_is_shown()
     {
-        var older = $"{_node.DataPath}.old";
-        await _node.StopAsync();
-        NewerRegionsTests.Copy(_node.DataPath, older);
-        await _node.StartAsync();
-        await _node.AwaitReadyAsync();
-        await CommandLine.RunAsync(_node, "device", "add", "ann", "laptop");
-        await Keeper.RunAsync();
-        await _node.StopAsync();
-        Directory.Delete(_node.DataPath, recursive: true);
-        Directory.Move(older, _node.DataPath);
-        await _node.StartAsync();
-        await _node.AwaitReadyAsync();
+        await RollBackAsync("device", "add", "ann", "laptop");
         _heldFolder = ServiceSecrets.Folder;
-        var run = Keeper.RunAsync();
+        await _node.StartAsync();
         await _reached.Task.WaitAsync(TimeSpan.FromMinutes(1), Stop);
 
         var fork = Keeper.InspectForkAsync(SubscriberId.Parse("ann"), Stop);
         _released.SetResult();
 
         Assert.NotNull(await fork);
-        Assert.Equal(["ann"], (await run).Forked);
+    }
+
+    [Fact]
+    public async Task Stored_fork_is_not_called_abandoned_before_a_run_has_examined_its_ledger()
+    {
+        await RollBackAsync("device", "add", "ann", "laptop");
+        await StartAsync();
+        Assert.Equal(["ann"], (await Keeper.RunAsync()).Forked);
+        await _node.StopAsync();
+        _failsFolder = ServiceSecrets.Folder;
+        await StartAsync();
+        Assert.NotNull((await Keeper.RunAsync()).Error);
+
+        var forks = await CommandLine.RunAsync(_node, "vault", "forks", "ann");
+
+        Assert.Contains("has not been compared with the vault yet", forks.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Subscriber_whom_only_the_vault_has_is_not_reported_as_having_no_fork()
+    {
+        await RollBackAsync("subscriber", "add", "bob");
+        await StartAsync();
+        await Keeper.RunAsync();
+
+        var forks = await CommandLine.RunAsync(_node, "vault", "forks", "bob");
+
+        Assert.Equal(4, forks.ExitCode);
+        Assert.Contains("The vault has subscriber bob, but no region has.", forks.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -114,6 +139,26 @@ public sealed class BusyVaultTests : IAsyncLifetime
 
         Assert.Equal(0, (await restore).ExitCode);
         Assert.Null(Report.ReadProgress);
+    }
+
+    // Backs up the effect of a command, and then puts back the data folder from before it. The node stays stopped.
+    private async Task RollBackAsync(params string[] command)
+    {
+        var older = $"{_node.DataPath}.old";
+        await _node.StopAsync();
+        NewerRegionsTests.Copy(_node.DataPath, older);
+        await StartAsync();
+        Assert.Equal(0, (await CommandLine.RunAsync(_node, command)).ExitCode);
+        await Keeper.RunAsync();
+        await _node.StopAsync();
+        Directory.Delete(_node.DataPath, recursive: true);
+        Directory.Move(older, _node.DataPath);
+    }
+
+    private async Task StartAsync()
+    {
+        await _node.StartAsync();
+        await _node.AwaitReadyAsync();
     }
 
     private bool FailIfAsked(string name) => _failsWrites ? throw new VaultUnavailableException($"{name} cannot be written.") : false;
