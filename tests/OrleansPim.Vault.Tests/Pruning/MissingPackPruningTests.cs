@@ -13,14 +13,14 @@ public sealed class MissingPackPruningTests
         using var aged = new AgedVault();
         await aged.LiveAsync();
         var pruner = new VaultPruner(aged.Vault.Store, aged.Cluster.Time, TimeSpan.FromDays(366));
-        Assert.Contains("Every subscriber can be restored", await DescribeAsync(), StringComparison.Ordinal);
+        Assert.Contains("keeps every point in time", await DescribeAsync(), StringComparison.Ordinal);
         var lost = aged.FilesIn(PackName.Folder)[1];
         File.Delete(lost);
 
         var text = await DescribeAsync();
 
         Assert.Contains($"already missing: 1, beginning with {Path.GetFileName(lost)}", text, StringComparison.Ordinal);
-        Assert.DoesNotContain("Every subscriber can be restored", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("keeps every point in time", text, StringComparison.Ordinal);
 
         async Task<string> DescribeAsync() => PruningText.Describe(await pruner.RunAsync(isDryRun: true, TestContext.Current.CancellationToken), true);
     });
