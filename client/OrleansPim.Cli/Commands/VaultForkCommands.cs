@@ -18,7 +18,9 @@ internal static class VaultForkCommands
     {
         var id = new Argument<string?>("id") { Description = "The subscriber's id. Default: all subscribers.", Arity = ArgumentArity.ZeroOrOne };
         var command = new Command(
-            "forks", "Show the histories in the regions that diverge from the backup, and the forks that only the vault has. Exits with 1 if there are any.")
+            "forks",
+            "Show the histories in the regions that diverge from the backup, and the forks that only the vault has. "
+            + "Exits with 1 if there are any, and with 4 if that is not known yet.")
         {
             id,
         };
@@ -59,11 +61,26 @@ internal static class VaultForkCommands
             return new ForkList(1, [await client.GetVaultForkAsync(id, cancellationToken).ConfigureAwait(false)], new Dictionary<string, string>());
         var vault = await client.GetVaultAsync(cancellationToken).ConfigureAwait(false);
         var shown = new List<VaultForkReport>();
+        var unavailable = new Dictionary<string, string>();
         foreach (var forked in vault.Forked.Concat(vault.AbandonedForks).Take(MaximumShown))
-            shown.Add(await client.GetVaultForkAsync(forked, cancellationToken).ConfigureAwait(false));
+        {
+            try
+            {
+                shown.Add(await client.GetVaultForkAsync(forked, cancellationToken).ConfigureAwait(false));
+            }
+            catch (AdministrationException exception) when (exception.Error == AdministrationError.Unavailable)
+            {
+                unavailable[forked] = exception.Message;
+            }
+        }
+
         var hasComparedAll = vault is { CompleteAt: not null } or { SecondsOfPhotoDelay: > 0 };
         var isCurrent = vault is { Error: null, Unexamined: 0, Postponed.Count: 0 };
-        return new ForkList(vault.Forked.Count + vault.AbandonedForks.Count, shown, vault.Accepted) { IsComplete = hasComparedAll && isCurrent };
+        return new ForkList(vault.Forked.Count + vault.AbandonedForks.Count, shown, vault.Accepted)
+        {
+            IsComplete = hasComparedAll && isCurrent,
+            Unavailable = unavailable,
+        };
     }
 
     private static void Print(Printer printer, ForkList forks)
@@ -80,9 +97,11 @@ internal static class VaultForkCommands
                 printer.Line("  It has no change that the regions lack.");
         }
 
-        if (forks.Count > forks.Shown.Count)
-            printer.Line(string.Create(
-                CultureInfo.InvariantCulture, $"... and {forks.Count - forks.Shown.Count:N0} more; pim vault status lists all of them."));
+        foreach (var (id, reason) in forks.Unavailable)
+            printer.Line($"{id}: the vault has a fork, but it cannot be shown now. {reason}");
+        var omitted = forks.Count - forks.Shown.Count - forks.Unavailable.Count;
+        if (omitted > 0)
+            printer.Line(string.Create(CultureInfo.InvariantCulture, $"... and {omitted:N0} more; pim vault status lists all of them."));
         foreach (var (id, reason) in forks.Accepted)
             printer.Line($"Accepted: {id}, {reason}");
         if (forks.Shown.Any(fork => !fork.RegionsContinue))
@@ -134,5 +153,8 @@ internal static class VaultForkCommands
     {
         /// <summary>Whether the backups have examined all subscribers in question.</summary>
         public bool IsComplete { get; init; } = true;
+
+        /// <summary>The forks whose details cannot be read now, with the reason.</summary>
+        public Dictionary<string, string> Unavailable { get; init; } = [];
     }
 }

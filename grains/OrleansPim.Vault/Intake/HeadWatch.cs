@@ -71,13 +71,14 @@ internal sealed class HeadWatch
     }
 
     /// <summary>Makes a ledger urgent if no backup has examined its last listed version.</summary>
-    /// <returns>Whether that is so, or may be so because no listing has succeeded yet.</returns>
+    /// <returns>Whether that is so, or may be so because no listing has included the ledger yet.</returns>
     public bool ExpediteIfOpen(LedgerId ledger)
     {
         var isOpen = _open.ContainsKey(ledger.Value);
         if (isOpen)
             Expedite(ledger);
-        return isOpen || _current.Count == 0;
+        var wasListed = _seen.Values.Any(heads => heads.ContainsKey(ledger.Value));
+        return isOpen || !wasListed;
     }
 
     /// <summary>Marks a ledger as changed and urgent.</summary>

@@ -282,12 +282,12 @@ internal sealed class VaultWriter : IAsyncDisposable
     public async Task<string?> FindDoubtAsync(LedgerId ledger, CancellationToken cancellationToken)
     {
         var known = Index.Tips.Subscribers.GetValueOrDefault(ledger.Value);
-        if (_ledgers.Forked.Contains(ledger.Value) || known is not { Tip.Sequence: > 0, IsEnded: false })
+        if (_ledgers.Forked.Contains(ledger.Value) || known is null or { IsEnded: true } or { Tip.Sequence: 0, Farthest: null })
             return null;
         var intake = new LedgerIntake(ReadOnlyRegions.Of(_settings), known, NewSink());
         if (await intake.ReadNewestAsync(cancellationToken) is not { } newest)
             return $"The vault has subscriber {ledger.Value}, but no region has. So there is no history to compare with the vault's.";
-        if (newest == known.Tip)
+        if (newest == known.Tip && known.Farthest is null)
             return null;
 
         // A ledger that is not ahead of the vault has diverged since its last backup.

@@ -128,6 +128,24 @@ public sealed class BusyVaultTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Fork_of_a_subscriber_whom_no_region_has_does_not_hide_the_other_forks()
+    {
+        await RollBackAsync("subscriber", "add", "bob");
+        await StartAsync();
+        await RollBackAsync("subscriber", "add", "bob");
+        await StartAsync();
+        await RollBackAsync("device", "add", "ann", "laptop");
+        await StartAsync();
+        await Keeper.RunAsync();
+
+        var forks = await CommandLine.RunAsync(_node, "vault", "forks");
+
+        Assert.Equal(1, forks.ExitCode);
+        Assert.Contains("ann: both histories match", forks.Output, StringComparison.Ordinal);
+        Assert.Contains("bob: the vault has a fork, but it cannot be shown now.", forks.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Restore_of_one_subscriber_reports_how_far_it_has_read_the_vault()
     {
         _heldFolder = PackName.Folder;
