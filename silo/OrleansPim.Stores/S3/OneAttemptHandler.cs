@@ -6,7 +6,7 @@ namespace OrleansPim.Stores.S3;
 
 /// <summary>Sends a region's request exactly once, and passes only the S3 service's own successful responses to the SDK.</summary>
 /// <remarks>The SDK never sees an error or a redirect, so it cannot follow one, look up the bucket's region, or take a proxy's 412 for the store's.</remarks>
-internal sealed class OneAttemptHandler : DelegatingHandler
+internal sealed class OneAttemptHandler(S3Findings findings) : DelegatingHandler
 {
     /// <summary>The metadata header to which this handler moves the ETag of a GET response, to hide it from the SDK.</summary>
     /// <remarks>
@@ -21,6 +21,10 @@ internal sealed class OneAttemptHandler : DelegatingHandler
     {
         // Otherwise each write takes two round trips.
         request.Headers.ExpectContinue = false;
+
+        // Otherwise the next request could be sent on the connection that the server is closing, and nothing would repeat it.
+        if (request.Method == HttpMethod.Put && findings.ClosesAfterRefusal)
+            request.Headers.ConnectionClose = true;
 
         // .NET's client repeats a request without a body if a pooled connection turns out to be closed. An empty body prevents that.
         if (request.Method != HttpMethod.Get)

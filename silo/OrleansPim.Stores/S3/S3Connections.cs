@@ -89,7 +89,7 @@ internal sealed class S3Connections : HttpClientFactory, IDisposable
             DefaultConfigurationMode = DefaultConfigurationMode.Standard,
             RetryMode = RequestRetryMode.Standard,
         };
-        return new S3Connections(options, config, new OneAttemptHandler { InnerHandler = whole }, findings, time);
+        return new S3Connections(options, config, new OneAttemptHandler(findings) { InnerHandler = whole }, findings, time);
     }
 
     /// <summary>Waits until a request can be signed. Call it before each request.</summary>

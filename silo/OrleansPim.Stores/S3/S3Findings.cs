@@ -7,6 +7,7 @@ namespace OrleansPim.Stores.S3;
 internal sealed class S3Findings(TimeProvider time)
 {
     private volatile bool _isSeaweed;
+    private volatile bool _isMinio;
     private volatile bool _lacksVersioning;
     private volatile bool _hasVersioning;
     private long _ticksAhead;
@@ -16,6 +17,9 @@ internal sealed class S3Findings(TimeProvider time)
 
     /// <summary>Whether the last write created a version.</summary>
     public bool HasVersioning => _hasVersioning;
+
+    /// <summary>Whether the server closes the connection after it has refused a write, without announcing that. MinIO does.</summary>
+    public bool ClosesAfterRefusal => _isMinio;
 
     /// <summary>How far this machine's clock was ahead of the server's at the last response; negative if it was behind.</summary>
     public TimeSpan ClockAhead => new(Interlocked.Read(ref _ticksAhead));
@@ -51,7 +55,11 @@ internal sealed class S3Findings(TimeProvider time)
         if (answer.Headers.Date is { } theirs)
             Interlocked.Exchange(ref _ticksAhead, (time.GetUtcNow() - theirs).Ticks);
         if (answer.Headers.NonValidated.TryGetValues("Server", out var server))
+        {
             _isSeaweed = server.ToString().StartsWith("SeaweedFS", StringComparison.OrdinalIgnoreCase);
+            _isMinio = server.ToString().StartsWith("MinIO", StringComparison.OrdinalIgnoreCase);
+        }
+
         if (request.Method == HttpMethod.Put && answer.IsSuccessStatusCode && answer.Headers.NonValidated.Contains("ETag"))
         {
             // A bucket with suspended versioning sends "null".

@@ -42,6 +42,24 @@ public sealed class S3ProbeTests(S3Fixture s3)
         Assert.All(await minio.NamesAsync("region", Stop), name => Assert.StartsWith(S3Probe.Prefix, name, StringComparison.Ordinal));
     }
 
+    /// <summary>MinIO closes the connection after each refused write. The client reuses it unless the response says so.</summary>
+    [Fact]
+    public async Task No_request_follows_a_write_that_minio_has_refused_on_its_connection()
+    {
+        Assert.SkipWhen(S3Program.Minio.Path is null, S3Program.Minio.Missing);
+        await using var minio = await S3Process.StartNewAsync(S3Program.Minio, Stop);
+        await minio.CreateBucketAsync("region", Stop);
+        var options = S3Fixture.OptionsOf(minio.Endpoint, "region");
+        options.AccessKey = S3Process.AdminKey;
+        var server = new Tampering();
+        using var store = new S3RegionStore(options, server, TimeProvider.System);
+
+        await FailureOfAsync(() => store.TryWriteAsync(Key, Content, null, Stop).AsTask());
+
+        Assert.NotEmpty(server.RefusalsAnnouncedClose);
+        Assert.DoesNotContain(false, server.RefusalsAnnouncedClose);
+    }
+
     [Theory]
     [InlineData("create", "If-None-Match", "-write", HttpStatusCode.OK)]
     [InlineData("replace", "If-Match", "-write", HttpStatusCode.OK)]

@@ -15,6 +15,9 @@ internal sealed class Tampering() : DelegatingHandler(new SocketsHttpHandler())
     /// <summary>The methods of the requests so far.</summary>
     public ConcurrentQueue<HttpMethod> Methods { get; } = new();
 
+    /// <summary>For each response with the status 412, whether it announced the end of its connection.</summary>
+    public ConcurrentQueue<bool> RefusalsAnnouncedClose { get; } = new();
+
     /// <summary>Creates a handler that answers the matching requests with a status.</summary>
     public static Tampering Answering(Func<HttpRequestMessage, bool> matches, HttpStatusCode status) =>
         new() { Intercept = request => Task.FromResult(matches(request) ? Answer(status) : null) };
@@ -27,6 +30,8 @@ internal sealed class Tampering() : DelegatingHandler(new SocketsHttpHandler())
     {
         Methods.Enqueue(request.Method);
         var answer = await Intercept(request) ?? await base.SendAsync(request, cancellationToken);
+        if (answer.StatusCode == HttpStatusCode.PreconditionFailed)
+            RefusalsAnnouncedClose.Enqueue(answer.Headers.ConnectionClose == true);
         if (RewriteListing is not null && request.RequestUri!.Query.Contains("list-type", StringComparison.Ordinal))
             answer.Content = new StringContent(RewriteListing(await answer.Content.ReadAsStringAsync(cancellationToken)));
         return answer;
