@@ -103,7 +103,8 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
         "vault-differs", Now, "PimVaultUnrestorable", "Test again, and then find out whether the vault or the regions are right.", "pim vault run");
     public static readonly FindingKind VaultDamaged = Backup(
         "vault-damaged", Now, "PimVaultUnrestorable",
-        "Check the vault's storage. Put the packs back from a copy, and restart the node or the vault process, which then reads them again.", VaultStatus);
+        "Check the vault's storage. Put the packs back from a copy, and restart the node or the vault process, which then reads them again.", VaultStatus)
+        with { MayBeWarning = true };
     public static readonly FindingKind VaultUnsealed = Backup(
         "vault-unsealed", Now, "PimVaultUnrestorable", "Find out who can write to the vault, and rotate that credential.", VaultStatus);
     public static readonly FindingKind AuditLogCut = Backup(
@@ -146,6 +147,9 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
 
     /// <inheritdoc cref="HealthFinding.IsAboutVault"/>
     public bool IsAboutVault { get; private init; }
+
+    /// <summary>Whether a finding of this kind has the urgency of a warning in its milder cases.</summary>
+    public bool MayBeWarning { get; private init; }
 
     /// <summary>Creates a finding of this kind.</summary>
     /// <param name="sentence">What is wrong.</param>

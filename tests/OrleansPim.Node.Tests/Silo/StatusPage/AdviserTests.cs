@@ -162,6 +162,18 @@ public sealed class AdviserTests
     }
 
     [Fact]
+    public void Metric_has_the_urgency_of_each_finding()
+    {
+        var injected = InjectedFindings.All.SelectMany(one => Adviser.Judge(one.Apply(StatusViews.Healthy)));
+
+        Assert.All([.. injected, FindingKind.VaultDamaged.Report("")], finding =>
+        {
+            var tags = Assert.Single(FindingGauge.Measure([finding]), series => series.Value > 0).Tags.ToArray();
+            Assert.Equal($"{finding.Kind} {finding.Urgency}", $"{tags[0].Value} {tags[1].Value}");
+        });
+    }
+
+    [Fact]
     public void Every_diagnosis_of_an_unhealthy_region_is_a_finding() => Assert.All(
         Enum.GetValues<DiagnosisKind>().Where(kind => kind != DiagnosisKind.Healthy),
         kind => Assert.Single(Adviser.Judge(StatusViews.Healthy with { Regions = [StatusViews.Healthy.Regions[0] with { Condition = kind }] })));

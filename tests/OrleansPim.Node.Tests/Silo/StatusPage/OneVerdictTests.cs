@@ -94,7 +94,7 @@ public sealed partial class OneVerdictTests : IAsyncLifetime
         await File.WriteAllTextAsync(Directory.GetFiles(Path.Combine($"{folder}.away", "packs"), "*.pack", SearchOption.AllDirectories)[0], "damaged", Stop);
         Directory.Move($"{folder}.away", folder);
         await RunAsync(Keeper, "vault", "run");
-        await AssertVerdictAsync("vault-damaged", "now", isInVault: true);
+        await AssertVerdictAsync("vault-damaged", "warning", isInVault: true);
     }
 
     private static Task<CommandLine> RunAsync(PimNode process, params string[] arguments) => CommandLine.RunInAsync(
