@@ -38,6 +38,9 @@ internal sealed record Disaster(
     /// <summary>Whether a quorum of old copies is all that is left, and nothing outside the regions is newer.</summary>
     public bool IsUndetectable => Count(Fate.Intact) == 0 && Count(Fate.Old) >= 2 && Folder != Fate.Intact;
 
+    /// <summary>Whether only the operator knows that the remaining regions are copies, because the data folder is as old and no newer vault is left.</summary>
+    public bool HasUnrecognizedCopies => Count(Fate.Intact) == 0 && Count(Fate.Old) > 0 && Folder == Fate.Old && Vault != Fate.Intact;
+
     /// <summary>Whether only the data folder names regions, and names two more than the settings.</summary>
     public bool RemembersOtherRegions => Event == Change.Resize && Folder == Fate.Old && Count(Fate.Lost) == Names.Length;
 

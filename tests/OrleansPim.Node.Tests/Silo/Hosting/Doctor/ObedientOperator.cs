@@ -54,6 +54,9 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
     [GeneratedRegex(@"since (\S+ \S+Z)")]
     private static partial Regex Since();
 
+    [GeneratedRegex("If you have put back such copies, run `([^`]+)` before you start anything")]
+    private static partial Regex CommandAfterCopies();
+
     private async Task RecoverAsync()
     {
         var advice = @case.Refusal is null ? await RunAsync("pim doctor") : (await Assert.ThrowsAsync<StartRefusedException>(site.StartAsync)).Message;
@@ -101,6 +104,9 @@ internal sealed partial class ObedientOperator(AdviceCase @case, History history
             await site.StopAsync();
             @case.Mend(site);
         }
+
+        if (_kinds is [VerdictKind.ForceRecovery] && @case.Disaster.HasUnrecognizedCopies)
+            await RunAsync(Assert.Single(CommandAfterCopies().Matches(advice)).Groups[1].Value);
 
         foreach (var line in advice.Split(Environment.NewLine))
         {
