@@ -81,7 +81,9 @@ internal static class KnownRegressions
             TriggerAsync = owner => owner.EditContactAsync(),
             Owners = ManyOwners,
             NeedsRollout = true,
-            StopReason = "password",
+
+            // The counts of refusals and the sample of calls both find it. Which is first depends on the load.
+            StopReason = "had their password refused|decides CALL /Authenticate differently",
         },
         new("every-call-is-slow", RegressionPlace.Silo, new RegressionEdit(Grains + "Subscribers/SubscriberGrain.cs",
             "await context.Invoke();",
