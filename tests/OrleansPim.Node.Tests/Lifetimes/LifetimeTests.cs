@@ -8,7 +8,7 @@ namespace OrleansPim.Tests.Lifetimes;
 public sealed class LifetimeTests(ITestOutputHelper output)
 {
     // Each of these once showed a fault. Two are clusters.
-    private const string DefaultSeeds = "1,2,5,6,7,8,10,13,31,225,288,452,610,1133,1225,2575,3012,3016,3017,8098";
+    private const string DefaultSeeds = "1,2,5,6,7,8,10,13,31,225,288,452,610,1133,1225,2575,3012,3016,3017,8098,104054";
 
     /// <summary>The seeds and ranges in <c>PIM_LIFETIMES</c>, such as <c>7,10-20</c>, or else the default ones.</summary>
     public static TheoryData<int> Seeds

@@ -55,8 +55,9 @@ internal sealed class Device
     /// <summary>Records a disaster that may have lost changes.</summary>
     public void NoteLoss()
     {
+        var followed = Copy.Keys.Where(path => !Account.IsUnfollowed(path));
         if (_hasMissedLoss)
-            _missedDeletions.UnionWith(Copy.Keys.Where(path => !Account.FactOf(path).Wanted.Exists));
+            _missedDeletions.UnionWith(followed.Where(path => !Account.FactOf(path).Wanted.Exists));
         _hasMissedLoss = true;
     }
 
