@@ -103,8 +103,11 @@ internal sealed record FindingKind(string Name, string Urgency, string Runbook, 
         "vault-differs", Now, "PimVaultUnrestorable", "Test again, and then find out whether the vault or the regions are right.", "pim vault run");
     public static readonly FindingKind VaultDamaged = Backup(
         "vault-damaged", Now, "PimVaultUnrestorable",
-        "Check the vault's storage. Put the packs back from a copy, and restart the node or the vault process, which then reads them again.", VaultStatus)
-        with { MayBeWarning = true };
+        "Check the vault's storage. Put the packs back from a copy, and restart the node or the vault process, which then reads them again.",
+        VaultStatus) with
+    {
+        MayBeWarning = true,
+    };
     public static readonly FindingKind VaultUnsealed = Backup(
         "vault-unsealed", Now, "PimVaultUnrestorable", "Find out who can write to the vault, and rotate that credential.", VaultStatus);
     public static readonly FindingKind AuditLogCut = Backup(
