@@ -19,11 +19,8 @@ public sealed class S3ProbeTests(S3Fixture s3)
     [Fact]
     public async Task Minio_is_refused_by_every_process_and_then_answers_nothing()
     {
-        Assert.SkipWhen(S3Program.Minio.Path is null, S3Program.Minio.Missing);
-        await using var minio = await S3Process.StartNewAsync(S3Program.Minio, Stop);
-        await minio.CreateBucketAsync("region", Stop);
-        var options = S3Fixture.OptionsOf(minio.Endpoint, "region");
-        options.AccessKey = S3Process.AdminKey;
+        await using var minio = await StartMinioAsync();
+        var options = await CreateRegionAsync(minio);
 
         for (var process = 0; process < 2; process++)
         {
@@ -46,11 +43,8 @@ public sealed class S3ProbeTests(S3Fixture s3)
     [Fact]
     public async Task No_request_follows_a_write_that_minio_has_refused_on_its_connection()
     {
-        Assert.SkipWhen(S3Program.Minio.Path is null, S3Program.Minio.Missing);
-        await using var minio = await S3Process.StartNewAsync(S3Program.Minio, Stop);
-        await minio.CreateBucketAsync("region", Stop);
-        var options = S3Fixture.OptionsOf(minio.Endpoint, "region");
-        options.AccessKey = S3Process.AdminKey;
+        await using var minio = await StartMinioAsync();
+        var options = await CreateRegionAsync(minio);
         var server = new Tampering();
         using var store = new S3RegionStore(options, server, TimeProvider.System);
 
@@ -291,6 +285,20 @@ public sealed class S3ProbeTests(S3Fixture s3)
         await store.TryWriteAsync(Key, Content, null, Stop);
 
         Assert.False(await store.TryDeleteAsync(Key, first, Stop));
+    }
+
+    private static async Task<S3Process> StartMinioAsync()
+    {
+        Assert.SkipWhen(S3Program.Minio.Path is null, S3Program.Minio.Missing);
+        return await S3Process.StartNewAsync(S3Program.Minio, Stop);
+    }
+
+    private static async Task<S3RegionStoreOptions> CreateRegionAsync(S3Process minio)
+    {
+        await minio.CreateBucketAsync("region", Stop);
+        var options = S3Fixture.OptionsOf(minio.Endpoint, "region");
+        options.AccessKey = S3Process.AdminKey;
+        return options;
     }
 
     private static S3RegionStore Open(S3RegionStoreOptions options, HttpMessageHandler? transport = null) =>
