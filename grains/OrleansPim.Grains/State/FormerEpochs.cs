@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.State;
 
@@ -20,6 +21,11 @@ internal static class FormerEpochs
     /// <summary>The last entry that survived the newest loss; <see langword="null"/> if the ledger has had none.</summary>
     public static long? FindNewestLoss(SubscriberState state) =>
         state.Stored.FormerLives.Max(former => (long?)Math.Max(former.Sequence, former.LastSurviving));
+
+    /// <summary>Whether an entry records that the state at a sequence lacks some of the entries before it.</summary>
+    public static bool AcceptsGap(Entry entry, long sequence) => EntryContent.Parser.ParseFrom(entry.Content).Mutations
+        .SelectMany(mutation => mutation.AccountRecordReplaced?.Subscriber?.FormerLives ?? [])
+        .Any(former => former.LastSurviving > 0 && former.LastSurviving == sequence);
 
     /// <summary>Whether an abandoned epoch shares no entry with this ledger. Devices are then known to have tokens of unrelated ledgers.</summary>
     public static bool HasUnrelated(SubscriberState state) => state.Stored.FormerLives.Any(former => former.Sequence == 0);
