@@ -13,6 +13,9 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
     /// <summary>The rounds of syncs without a change after which the list of repairs counts as final.</summary>
     private const int QuietRounds = 4;
 
+    /// <summary>The rounds of syncs after which a regression that has not run is triggered again.</summary>
+    private const int RoundsPerTrigger = 30;
+
     public static TheoryData<string> Names => RegressionCatalog.NamesOf(one => one.Place is RegressionPlace.Silo or RegressionPlace.Gateway);
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -30,12 +33,11 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
         cluster.Switches.TurnOn(regression);
         try
         {
-            await Task.WhenAll(owners.Select(regression.TriggerAsync));
+            await TriggerAsync(regression, owners);
             if (regression.StopReason is { } reason)
                 await AwaitStopAsync(owners, reason);
             else
                 await AbortAfterAlertAsync(owners, violations);
-            cluster.Switches.AssertHasRun(regression);
             await RepairAsync(owners);
 
             await cluster.OldSilo.AssertIntactAsync([.. owners, .. cluster.Bystanders]);
@@ -69,6 +71,27 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
             var report = await ReportAsync();
             Assert.True(report.State == RolloutState.Running, report.Describe());
             return await cluster.CountOnNewSiloAsync() == owners.Length && report.Evidence is { Cohort.Calls: > 0, GatewayRequests: > 0 };
+        });
+    }
+
+    // On a busy machine the new silo may miss its probes. The old silo then serves the owners for a while, and may get the trigger.
+    private async Task TriggerAsync(Regression regression, Owner[] owners)
+    {
+        await Task.WhenAll(owners.Select(regression.TriggerAsync));
+        if (cluster.Switches.HasRun(regression))
+            return;
+        var rounds = 0;
+        await SyncUntilAsync(owners, "the regression runs", async () =>
+        {
+            rounds++;
+            var isOverdue = rounds % RoundsPerTrigger == 0 && !cluster.Switches.HasRun(regression);
+            if (isOverdue && regression.Place == RegressionPlace.Silo)
+            {
+                await Task.WhenAll(owners.Select(regression.PrepareAsync));
+                await Task.WhenAll(owners.Select(regression.TriggerAsync));
+            }
+
+            return cluster.Switches.HasRun(regression);
         });
     }
 
