@@ -19,9 +19,6 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     /// <summary>A thorough run also copies the content of this many recent entries: a backup during a pruning may have relied on a deleted copy.</summary>
     private const int RecentEntries = 64;
 
-    /// <summary>The entries that a restore with a gap adds to its state: a blank one, and the one that begins the new epoch.</summary>
-    private const int RestoreEntries = 2;
-
     private static readonly TimeSpan RecentAge = TimeSpan.FromDays(7);
 
     private readonly LedgerBlobs _blobs = settings.NewBlobs(known.Subscriber);
@@ -197,14 +194,14 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         }
     }
 
-    // A ledger that was restored with a gap begins at the tip, but the vault's entries do not add up to its state once the gap's pack is put back.
+    // A gap state is stored even at the tip, because the vault's entries lead to another state.
     private async Task<bool> NeedsStateAsync(LedgerHead head, SnapshotReference beginning, CancellationToken cancellationToken)
     {
         var start = new EntryChain(beginning.Sequence, BlobHash.Of(beginning.LastHash));
         if (start != known.Tip)
             return start.Sequence > known.Tip.Sequence;
-        var entries = LedgerRuns.ReadAsync(_blobs, head, start.Sequence, cancellationToken).SelectMany(run => run);
-        return await entries.Take(RestoreEntries).AnyAsync(entry => FormerEpochs.AcceptsGap(entry, start.Sequence), cancellationToken);
+        var later = LedgerRuns.ReadAsync(_blobs, head, start.Sequence, cancellationToken);
+        return await GapState.IsAtAsync(start.Sequence, later, cancellationToken);
     }
 
     private async Task<bool> TakeEntriesAsync(LedgerHead head, EntryChain tip, CancellationToken cancellationToken)

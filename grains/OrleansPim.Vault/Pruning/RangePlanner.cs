@@ -64,6 +64,8 @@ internal sealed class RangePlanner(PackSurvey survey, PruningSource source, KeyR
         var history = subscriber.AtHorizon;
         var (pieces, chunks) = (history.Pieces.Concat(history.Others).ToList(), await FindChunksAsync(history, cancellationToken));
         var leaving = pieces.FindAll(going.Contains);
+        if (leaving.Count > 0 && EndsBeforeRecentRestore(pieces, leaving))
+            return null;
         var existing = leaving.Count == 0 ? null : await FindStateAsync(pieces, leaving, cancellationToken);
 
         // 1. No entry and no state goes, or a state that stays includes them and no chunk depends on the going packs.
@@ -87,6 +89,14 @@ internal sealed class RangePlanner(PackSurvey survey, PruningSource source, KeyR
         return isFormer && added is not null && (subscriber.History.At(added.Time) != history || added.Records.CalculateSize() > MaximumFormerLength)
             ? null
             : new SubscriberPlan(subscriber) { Chunks = kept, State = added };
+    }
+
+    // A gap state has the sequence of the last entry before it, but the time of its restore. Only the entries restore the moments before that time.
+    private bool EndsBeforeRecentRestore(List<StoredPiece> pieces, List<StoredPiece> leaving)
+    {
+        var last = leaving.MaxBy(stored => stored.Piece.Last).Piece;
+        var states = pieces.Select(stored => stored.Piece).Where(piece => piece.Kind == PieceKind.State && piece.Last == last.Last);
+        return states.Any(state => state.LastTime > last.LastTime && state.LastTime > survey.Horizon);
     }
 
     // The newest intact state in a later pack that includes the going pieces. A state from after the horizon cannot restore the moments before it.

@@ -76,8 +76,9 @@ internal sealed class TrialRestore(IVaultStore vault, DateTimeOffset horizon, Ha
     private (VaultHistory Before, VaultHistory After) HistoriesOf(List<StoredPiece> pieces) =>
         (HistoryOf(pieces, stored => !IsWritten(stored)), HistoryOf(pieces, stored => !IsGoing(stored)));
 
-    // Drops the later entries that both histories share, up to a year's: equal states stay equal under them. The first piece stays, to show that it continues
-    // both. Nothing is dropped if a chunk is given up, or beside a fork, an acceptance or an end, because only the later entries show their effect.
+    // Drops the later entries that both histories share, up to a year's: equal states stay equal under them. The first ones stay, to show that they continue
+    // both, and whether from a gap state. Nothing is dropped if a chunk is given up, or beside a fork, an acceptance or an end, because only the later
+    // entries show their effect.
     private List<StoredPiece> WithoutCommonEnd(List<StoredPiece> pieces)
     {
         if (pieces.Exists(stored => stored.Piece.Kind is not (PieceKind.Entries or PieceKind.State or PieceKind.Content)))
@@ -85,7 +86,7 @@ internal sealed class TrialRestore(IVaultStore vault, DateTimeOffset horizon, Ha
         var history = pieces.FindAll(stored => stored.Piece.Kind != PieceKind.Content);
         var last = history.Where(stored => IsGoing(stored) || IsWritten(stored) || stored.Piece.Kind == PieceKind.State)
             .Select(stored => stored.Piece.Last).DefaultIfEmpty().Max();
-        return pieces.FindAll(stored => stored.Piece.Kind != PieceKind.Entries || stored.Piece.First <= last + 1);
+        return pieces.FindAll(stored => stored.Piece.Kind != PieceKind.Entries || stored.Piece.First <= last + GapState.FollowingEntries);
     }
 
     // Whether a replay that begins before the horizon also leads to the newest state.

@@ -36,6 +36,9 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
     /// <summary>Whether it ignores the states that only repeat what earlier pieces add up to, such as those of an unfinished pruning.</summary>
     public bool SkipsSpareStates { get; init; }
 
+    /// <summary>Whether <see cref="SkipsSpareStates"/> includes a <see cref="GapState"/>, so that the result has the changes that the ledger has lost.</summary>
+    public bool SkipsGapStates { get; init; }
+
     /// <summary>The packs of the pieces that could not be read.</summary>
     public List<Pack> Unreadable { get; } = [];
 
@@ -101,7 +104,7 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
         {
             var piece = _pieces[index].Piece;
             if (piece is not { Kind: PieceKind.State or PieceKind.Accepted, LastHash: { } hash, LastTime: { } time } || !moment.Includes(piece.Last, time)
-                || (SkipsSpareStates && !history.Pieces.Contains(_pieces[index]))
+                || await IsSkippedAsync(_pieces[index], cancellationToken)
                 || await TryReadAsync(_pieces[index], ReadState, cancellationToken) is not { } state)
             {
                 continue;
@@ -111,6 +114,23 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
             Beginning = new LedgerMemory<SubscriberState>(State, Chain);
             (Past, LastCommonTime) = (State, time);
             return;
+        }
+    }
+
+    private async Task<bool> IsSkippedAsync(StoredPiece state, CancellationToken cancellationToken)
+    {
+        if (!SkipsSpareStates || history.Pieces.Contains(state))
+            return false;
+        var sequence = state.Piece.Last;
+        return SkipsGapStates || !await GapState.IsAtAsync(sequence, ReadAfterAsync(sequence, cancellationToken), cancellationToken);
+    }
+
+    private async IAsyncEnumerable<IReadOnlyList<Entry>> ReadAfterAsync(long sequence, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var stored in _pieces.Where(stored => stored.Piece.Kind == PieceKind.Entries && stored.Piece.Last > sequence))
+        {
+            if (await TryReadAsync(stored, ReadEntries, cancellationToken) is { } entries)
+                yield return entries;
         }
     }
 

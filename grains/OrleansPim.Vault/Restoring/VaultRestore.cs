@@ -98,7 +98,11 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
 
     private async Task<HistoryReplay> ReplayAsync(VaultHistory history, HistoryMoment moment, bool skipsSpareStates, CancellationToken cancellationToken)
     {
-        var replay = new HistoryReplay(_packs, history, SubscriberState.Empty, moment) { SkipsSpareStates = skipsSpareStates };
+        var replay = new HistoryReplay(_packs, history, SubscriberState.Empty, moment)
+        {
+            SkipsSpareStates = skipsSpareStates,
+            SkipsGapStates = skipsSpareStates,
+        };
         await foreach (var _ in replay.ReadAsync(cancellationToken))
         {
             if (replay.Chain.Sequence >= moment.Sequence)
@@ -108,10 +112,12 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         return replay;
     }
 
-    // After a restore with a gap, the backup stores a state that lacks the gap's items. If the pack was put back, only the entries have them.
-    private async Task<SubscriberState> FindAsync(VaultHistory history, HistoryMoment moment, bool prefersEntries, CancellationToken cancellationToken)
+    // A gap state lacks the gap's items. If the pack was put back, the entries have them, and are right for the moment before that restore.
+    private async Task<SubscriberState> FindAsync(VaultHistory history, HistoryMoment moment, bool onlyMissing, CancellationToken cancellationToken)
     {
         (history, moment) = await RestorePoint.FindAsync(_packs, history, moment, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
+        var isAtSpareState = history.Others.Any(stored => stored.Piece.Kind == PieceKind.State && stored.Piece.Last == moment.Sequence);
+        var prefersEntries = onlyMissing || isAtSpareState;
         var replay = await ReplayAsync(history, moment, prefersEntries, cancellationToken);
         if (prefersEntries && (replay.Past is null || replay.Lost.Count > 0))
             replay = await ReplayAsync(history, moment, skipsSpareStates: false, cancellationToken);

@@ -5,13 +5,15 @@ using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
 
 namespace OrleansPim.Tests.Vault.Rehearsing;
 
 /// <summary>
-/// Goal: a pack that is put back after a restore without it fails no restore test, and its items can be restored (lifetime 104016). Method: real ledgers,
-/// a vault in a folder, new regions.
+/// Goal: a pack that is put back after a restore without it fails no restore test and no pruning, and its items can be restored (lifetime 104016).
+/// Method: real ledgers, a vault in a folder, new regions.
 /// </summary>
 public sealed class ReturnedPackTests : IDisposable
 {
@@ -27,22 +29,44 @@ public sealed class ReturnedPackTests : IDisposable
     [Theory, InlineData(false), InlineData(true)]
     public Task Backup_matches_the_regions_and_keeps_the_items_of_the_pack(bool isBackedUpBeforeReturn) => GrainScheduler.RunAsync(async () =>
     {
-        var pack = await BackUpTwoContactsAsync();
-        var intact = await File.ReadAllBytesAsync(pack, Stop);
-        await DamageAsync(pack);
-        var restored = await new RestoredRegions(_vault.Store).RunAsync();
-        if (isBackedUpBeforeReturn)
-            await restored.KeepAsync();
-        await File.WriteAllBytesAsync(pack, intact, Stop);
-
-        Assert.Empty(await restored.KeepAsync());
+        var restored = await RestoreWithoutPackAsync(isBackedUpBeforeReturn);
 
         Assert.Empty(await FindDifferencesAsync(restored));
         Assert.Equal(["eve"], NamesOf(await restored.ReadAsync()));
-        await RestoreMissingAsync(restored);
+        await RestoreAsync(restored, moment: default, onlyMissing: true);
         Assert.Equal(["bob", "eve"], NamesOf(await restored.ReadAsync()));
         await restored.KeepAsync();
         Assert.Empty(await FindDifferencesAsync(restored));
+    });
+
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Restore_to_the_time_before_the_loss_has_the_items_of_the_pack(bool isBackedUpBeforeReturn) => GrainScheduler.RunAsync(async () =>
+    {
+        var restored = await RestoreWithoutPackAsync(isBackedUpBeforeReturn);
+
+        await RestoreAsync(restored, new HistoryMoment(null, RestoredRegions.Attempt.StartedAt.AddMinutes(-1)), onlyMissing: false);
+
+        Assert.Equal(["bob", "eve"], NamesOf(await restored.ReadAsync()));
+    });
+
+    /// <summary>The retention begins before the restore, between the restore and its first backup, or after both.</summary>
+    [Theory]
+    [InlineData(false, -30, false), InlineData(false, 30, true), InlineData(false, 120, true)]
+    [InlineData(true, -30, false), InlineData(true, 30, true), InlineData(true, 120, true)]
+    public Task Pruning_keeps_what_the_regions_have(bool isBackedUpBeforeReturn, int minutesAfterRestore, bool deletes) => GrainScheduler.RunAsync(async () =>
+    {
+        var restored = await RestoreWithoutPackAsync(isBackedUpBeforeReturn);
+        var time = restored.World.Cluster.Time;
+        time.Advance(TimeSpan.FromDays(400));
+        await restored.ChangeAsync("joe");
+        await restored.KeepAsync();
+        var horizon = RestoredRegions.Attempt.StartedAt.AddMinutes(minutesAfterRestore);
+
+        var result = await new VaultPruner(_vault.Store, time, time.GetUtcNow() - horizon).RunAsync(isDryRun: false, Stop);
+
+        Assert.Equal((deletes, !deletes), (result.Packs > 0, result.Kept > 0));
+        var again = await new RestoredRegions(_vault.Store).RunAsync();
+        Assert.Equal(await restored.ReadContentsAsync(), await again.ReadContentsAsync());
     });
 
     private static IEnumerable<string> NamesOf(SubscriberState state) => state.FindCollection(CollectionId.Contacts)!.Items.Items.Select(item => item.Name);
@@ -53,6 +77,22 @@ public sealed class ReturnedPackTests : IDisposable
         bytes[PackReader.Magic.Length + 5] ^= 1;
         File.Delete(pack);
         await File.WriteAllBytesAsync(pack, bytes, Stop);
+    }
+
+    // Ends with the pack back in the vault, and a backup of the new regions.
+    private async Task<VaultedSubscriber> RestoreWithoutPackAsync(bool isBackedUpBeforeReturn)
+    {
+        var pack = await BackUpTwoContactsAsync();
+        var intact = await File.ReadAllBytesAsync(pack, Stop);
+        await DamageAsync(pack);
+        var regions = new RestoredRegions(_vault.Store);
+        var restored = await regions.RunAsync();
+        regions.PassBeginning();
+        if (isBackedUpBeforeReturn)
+            await restored.KeepAsync();
+        await File.WriteAllBytesAsync(pack, intact, Stop);
+        Assert.Empty(await restored.KeepAsync());
+        return restored;
     }
 
     // Returns the path of the pack with the first contact.
@@ -76,10 +116,10 @@ public sealed class ReturnedPackTests : IDisposable
         return note.Differing.Values;
     }
 
-    private async Task RestoreMissingAsync(VaultedSubscriber subscriber)
+    private async Task RestoreAsync(VaultedSubscriber subscriber, HistoryMoment moment, bool onlyMissing)
     {
         var restore = new VaultRestore(subscriber.World.Ledger, _vault.Store);
         var history = await _vault.ReadHistoryAsync();
-        await subscriber.World.Cluster.DriveAsync(restore.RunAsync(history, default, onlyMissing: true, isDryRun: false, Stop));
+        await subscriber.World.Cluster.DriveAsync(restore.RunAsync(history, moment, onlyMissing, isDryRun: false, Stop));
     }
 }
