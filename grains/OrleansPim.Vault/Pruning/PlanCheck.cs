@@ -45,7 +45,11 @@ internal static class PlanCheck
     private static async Task<SubscriberState?> TryReplayAsync(
         PackReader packs, VaultHistory history, PlannedState planned, CancellationToken cancellationToken)
     {
-        var replay = new HistoryReplay(packs, history, SubscriberState.Empty, new HistoryMoment(planned.At.Sequence, null)) { SkipsSpareStates = true };
+        var replay = new HistoryReplay(packs, history, SubscriberState.Empty, new HistoryMoment(planned.At.Sequence, null))
+        {
+            SkipsSpareStates = true,
+            UsesGapStatesBefore = long.MaxValue,
+        };
         try
         {
             var isReached = await replay.ReadAsync(cancellationToken).AnyAsync(run => run.Any(entry => entry.Chain == planned.At), cancellationToken);

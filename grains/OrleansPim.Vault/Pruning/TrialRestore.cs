@@ -146,7 +146,11 @@ internal sealed class TrialRestore(IVaultStore vault, DateTimeOffset horizon, Ha
     private async Task<(HistoryReplay Replay, long Named)> ReplayAsync(
         VaultHistory history, DateTimeOffset? time, bool skipsSpareStates, HashSet<BlobHash> dropped, CancellationToken cancellationToken)
     {
-        var replay = new HistoryReplay(_packs, history.At(time), SubscriberState.Empty, new HistoryMoment(null, time)) { SkipsSpareStates = skipsSpareStates };
+        var replay = new HistoryReplay(_packs, history.At(time), SubscriberState.Empty, new HistoryMoment(null, time))
+        {
+            SkipsSpareStates = skipsSpareStates,
+            UsesGapStatesBefore = long.MaxValue,
+        };
         var named = 0L;
         await foreach (var entries in replay.ReadAsync(cancellationToken))
             named = entries.LastOrDefault(NamesDropped)?.Sequence ?? named;

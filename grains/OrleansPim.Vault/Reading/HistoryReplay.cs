@@ -36,8 +36,8 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
     /// <summary>Whether it ignores the states that only repeat what earlier pieces add up to, such as those of an unfinished pruning.</summary>
     public bool SkipsSpareStates { get; init; }
 
-    /// <summary>Whether <see cref="SkipsSpareStates"/> includes a <see cref="GapState"/>, so that the result has the changes that the ledger has lost.</summary>
-    public bool SkipsGapStates { get; init; }
+    /// <summary>A <see cref="GapState"/> before this sequence is used despite <see cref="SkipsSpareStates"/>, so that the result equals the ledger's.</summary>
+    public long UsesGapStatesBefore { get; init; }
 
     /// <summary>The packs of the pieces that could not be read.</summary>
     public List<Pack> Unreadable { get; } = [];
@@ -122,7 +122,7 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
         if (!SkipsSpareStates || history.Pieces.Contains(state))
             return false;
         var sequence = state.Piece.Last;
-        return SkipsGapStates || !await GapState.IsAtAsync(sequence, ReadAfterAsync(sequence, cancellationToken), cancellationToken);
+        return sequence >= UsesGapStatesBefore || !await GapState.IsAtAsync(sequence, ReadAfterAsync(sequence, cancellationToken), cancellationToken);
     }
 
     private async IAsyncEnumerable<IReadOnlyList<Entry>> ReadAfterAsync(long sequence, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -96,12 +96,13 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         return (past.Sequence, await restoration.BringBackAsync(Caller.Service, ledger, past, scope, condemnationsSeen, identity, cancellationToken));
     }
 
-    private async Task<HistoryReplay> ReplayAsync(VaultHistory history, HistoryMoment moment, bool skipsSpareStates, CancellationToken cancellationToken)
+    private async Task<HistoryReplay> ReplayAsync(
+        VaultHistory history, HistoryMoment moment, bool skipsSpareStates, bool onlyMissing, CancellationToken cancellationToken)
     {
         var replay = new HistoryReplay(_packs, history, SubscriberState.Empty, moment)
         {
             SkipsSpareStates = skipsSpareStates,
-            SkipsGapStates = skipsSpareStates,
+            UsesGapStatesBefore = onlyMissing ? 0 : moment.Sequence ?? long.MaxValue,
         };
         await foreach (var _ in replay.ReadAsync(cancellationToken))
         {
@@ -118,9 +119,9 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         (history, moment) = await RestorePoint.FindAsync(_packs, history, moment, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
         var isAtSpareState = history.Others.Any(stored => stored.Piece.Kind == PieceKind.State && stored.Piece.Last == moment.Sequence);
         var prefersEntries = onlyMissing || isAtSpareState;
-        var replay = await ReplayAsync(history, moment, prefersEntries, cancellationToken);
+        var replay = await ReplayAsync(history, moment, prefersEntries, onlyMissing, cancellationToken);
         if (prefersEntries && (replay.Past is null || replay.Lost.Count > 0))
-            replay = await ReplayAsync(history, moment, skipsSpareStates: false, cancellationToken);
+            replay = await ReplayAsync(history, moment, skipsSpareStates: false, onlyMissing, cancellationToken);
         if (replay.Past is not { } past)
             throw new InvalidException(InvalidReason.Limit, $"The vault {vault.Place} has no backup of the subscriber from that far back.");
         return past.Sequence <= replay.LastCommon ? past : throw new InvalidException(

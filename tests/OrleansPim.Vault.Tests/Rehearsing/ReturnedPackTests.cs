@@ -1,5 +1,6 @@
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.State;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;
@@ -47,6 +48,23 @@ public sealed class ReturnedPackTests : IDisposable
         await RestoreAsync(restored, new HistoryMoment(null, RestoredRegions.Attempt.StartedAt.AddMinutes(-1)), onlyMissing: false);
 
         Assert.Equal(["bob", "eve"], NamesOf(await restored.ReadAsync()));
+    });
+
+    /// <summary>An interrupted pruning has left a state at the restore point.</summary>
+    [Fact]
+    public Task Restore_to_a_later_change_has_what_the_regions_had() => GrainScheduler.RunAsync(async () =>
+    {
+        var restored = await RestoreWithoutPackAsync(isBackedUpBeforeReturn: false);
+        var (state, index) = (await restored.ReadAsync(), await _vault.ReadIndexAsync());
+        var now = restored.World.Cluster.Time.GetUtcNow();
+        var pack = new PackWriter(_vault.Store, VaultSample.Deployment, index.Newest, await _vault.OpenKeysAsync());
+        pack.Add(new LedgerId("ann"), index.Subscribers["ann"].Tip, now, PackWriter.RecordsOf(state));
+        await pack.WriteAsync(now, Stop);
+        await restored.ChangeAsync("joe");
+
+        await RestoreAsync(restored, new HistoryMoment(state.Sequence, null), onlyMissing: false);
+
+        Assert.Equal(["eve"], NamesOf(await restored.ReadAsync()));
     });
 
     /// <summary>The retention begins before the restore, between the restore and its first backup, or after both.</summary>
