@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using OrleansPim.Client.Administration;
 using OrleansPim.TestKit;
 
@@ -12,6 +13,12 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
 {
     /// <summary>The rounds of syncs without a change after which the list of repairs counts as final.</summary>
     private const int QuietRounds = 4;
+
+    /// <summary>
+    /// The rounds of syncs in a row in which the new silo must have the owners. The silos admit a cohort up to 4 s apart, and until then one gateway may
+    /// still reach an owner on the old silo.
+    /// </summary>
+    private const int ExposedRounds = 6;
 
     /// <summary>The rounds of syncs after which a regression that has not run is triggered again.</summary>
     private const int RoundsPerTrigger = 30;
@@ -66,11 +73,14 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
         await cluster.StartRolloutAsync(owners);
         foreach (var owner in isInSilo ? [] : owners)
             owner.Gateway = cluster.NewGateway.Gateway;
+        var rounds = 0;
         await SyncUntilAsync(owners, "the new version serves the owners", async () =>
         {
             var report = await ReportAsync();
             Assert.True(report.State == RolloutState.Running, report.Describe());
-            return await cluster.CountOnNewSiloAsync() == owners.Length && report.Evidence is { Cohort.Calls: > 0, GatewayRequests: > 0 };
+            var hasOwners = await cluster.CountOnNewSiloAsync() == owners.Length;
+            rounds = hasOwners ? rounds + 1 : 0;
+            return rounds >= ExposedRounds && report.Evidence is { Cohort.Calls: > 0, GatewayRequests: > 0 };
         });
     }
 
@@ -98,7 +108,8 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
     private async Task AwaitStopAsync(Owner[] owners, string reason)
     {
         await SyncUntilAsync(owners, "the rollout stops", async () => (await ReportAsync()).State == RolloutState.Stopped);
-        Assert.Matches(reason, (await ReportAsync()).Reason);
+        var report = await ReportAsync();
+        Assert.True(Regex.IsMatch(report.Reason ?? string.Empty, reason), $"The reason should match '{reason}'. {report.Describe()}\n{cluster}");
         await AwaitStopAlertAsync(1);
     }
 
