@@ -181,7 +181,8 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
 
         try
         {
-            if (head.Beginning is { } beginning && await NeedsStateAsync(head, beginning, cancellationToken))
+            var beginning = await FindNeededStateAsync(head, cancellationToken);
+            if (beginning is not null)
                 return await TakeFromStateAsync(head, beginning, isStandIn: false, cancellationToken);
             return await TakeEntriesAsync(head, known.Tip, cancellationToken);
         }
@@ -195,13 +196,16 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     }
 
     // A gap state is stored even at the tip, because the vault's entries lead to another state.
-    private async Task<bool> NeedsStateAsync(LedgerHead head, SnapshotReference beginning, CancellationToken cancellationToken)
+    private async Task<SnapshotReference?> FindNeededStateAsync(LedgerHead head, CancellationToken cancellationToken)
     {
+        if (head.Beginning is not { } beginning)
+            return null;
         var start = new EntryChain(beginning.Sequence, BlobHash.Of(beginning.LastHash));
         if (start != known.Tip)
-            return start.Sequence > known.Tip.Sequence;
+            return start.Sequence > known.Tip.Sequence ? beginning : null;
         var later = LedgerRuns.ReadAsync(_blobs, head, start.Sequence, cancellationToken);
-        return await GapState.IsAtAsync(start.Sequence, later, cancellationToken);
+        var isGapState = await GapState.IsAtAsync(start.Sequence, later, cancellationToken);
+        return isGapState ? beginning : null;
     }
 
     private async Task<bool> TakeEntriesAsync(LedgerHead head, EntryChain tip, CancellationToken cancellationToken)

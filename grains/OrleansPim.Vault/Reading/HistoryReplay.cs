@@ -103,12 +103,12 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
         for (var index = _pieces.Count - 1; index >= 0 && (start is null || _pieces[index].Piece.First > start.Chain.Sequence); index--)
         {
             var piece = _pieces[index].Piece;
-            if (piece is not { Kind: PieceKind.State or PieceKind.Accepted, LastHash: { } hash, LastTime: { } time } || !moment.Includes(piece.Last, time)
-                || await IsSkippedAsync(_pieces[index], cancellationToken)
-                || await TryReadAsync(_pieces[index], ReadState, cancellationToken) is not { } state)
-            {
+            if (piece is not { Kind: PieceKind.State or PieceKind.Accepted, LastHash: { } hash, LastTime: { } time } || !moment.Includes(piece.Last, time))
                 continue;
-            }
+            if (await IsSkippedAsync(_pieces[index], cancellationToken))
+                continue;
+            if (await TryReadAsync(_pieces[index], ReadState, cancellationToken) is not { } state)
+                continue;
 
             (State, Chain) = (state, new EntryChain(piece.Last, hash));
             Beginning = new LedgerMemory<SubscriberState>(State, Chain);
@@ -122,7 +122,10 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
         if (!SkipsSpareStates || history.Pieces.Contains(state))
             return false;
         var sequence = state.Piece.Last;
-        return sequence >= UsesGapStatesBefore || !await GapState.IsAtAsync(sequence, ReadAfterAsync(sequence, cancellationToken), cancellationToken);
+        if (sequence >= UsesGapStatesBefore)
+            return true;
+        var later = ReadAfterAsync(sequence, cancellationToken);
+        return !await GapState.IsAtAsync(sequence, later, cancellationToken);
     }
 
     private async IAsyncEnumerable<IReadOnlyList<Entry>> ReadAfterAsync(long sequence, [EnumeratorCancellation] CancellationToken cancellationToken)
