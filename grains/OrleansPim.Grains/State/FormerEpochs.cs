@@ -23,9 +23,23 @@ internal static class FormerEpochs
         state.Stored.FormerLives.Max(former => (long?)Math.Max(former.Sequence, former.LastSurviving));
 
     /// <summary>Whether an entry records that the state at a sequence lacks some of the entries before it.</summary>
-    public static bool AcceptsGap(Entry entry, long sequence) => EntryContent.Parser.ParseFrom(entry.Content).Mutations
-        .SelectMany(mutation => mutation.AccountRecordReplaced?.Subscriber?.FormerLives ?? [])
-        .Any(former => former.LastSurviving > 0 && former.LastSurviving == sequence);
+    public static bool AcceptsGap(Entry entry, long sequence)
+    {
+        EntryContent content;
+        try
+        {
+            content = EntryContent.Parser.ParseFrom(entry.Content);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            // A replay that applies this entry reports it as lost.
+            return false;
+        }
+
+        return content.Mutations
+            .SelectMany(mutation => mutation.AccountRecordReplaced?.Subscriber?.FormerLives ?? [])
+            .Any(former => former.LastSurviving > 0 && former.LastSurviving == sequence);
+    }
 
     /// <summary>Whether an abandoned epoch shares no entry with this ledger. Devices are then known to have tokens of unrelated ledgers.</summary>
     public static bool HasUnrelated(SubscriberState state) => state.Stored.FormerLives.Any(former => former.Sequence == 0);

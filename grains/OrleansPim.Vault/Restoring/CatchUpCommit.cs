@@ -76,8 +76,15 @@ internal sealed class CatchUpCommit : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _register.DisposeAsync();
 
+    // A replaced head keeps the vault's epoch, so it needs the state that devices were served: the one that follows from a gap state.
+    // A continued head may have the items of the gap, which that state would remove from the regions.
     private HistoryReplay NewReplay(LedgerMemory<SubscriberState>? known, bool skipsSpareStates) =>
-        new(_packs, _history, _writeBack.NewNewborn(_history.Subscriber)) { Known = known, SkipsSpareStates = skipsSpareStates };
+        new(_packs, _history, _writeBack.NewNewborn(_history.Subscriber))
+        {
+            Known = known,
+            SkipsSpareStates = skipsSpareStates,
+            UsesGapStatesBefore = known is null ? long.MaxValue : 0,
+        };
 
     private async Task<(LedgerHead Head, SubscriberState State)> AppendAsync(HistoryReplay replay, CancellationToken cancellationToken)
     {

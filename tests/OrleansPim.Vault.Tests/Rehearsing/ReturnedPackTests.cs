@@ -4,6 +4,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.History;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Pruning;
@@ -87,6 +88,47 @@ public sealed class ReturnedPackTests : IDisposable
         Assert.Equal(await restored.ReadContentsAsync(), await again.ReadContentsAsync());
     });
 
+    /// <summary>The ledger keeps its epoch, so no device would learn of another state.</summary>
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Recovery_of_a_lost_head_writes_the_state_that_was_served(bool isBackedUpBeforeReturn) => GrainScheduler.RunAsync(async () =>
+    {
+        var restored = await RestoreWithoutPackAsync(isBackedUpBeforeReturn);
+        await restored.ChangeAsync("joe");
+        await restored.KeepAsync();
+        var recovered = new VaultedSubscriber(new SimulatedCluster(3, seed: 72), _vault.Store);
+
+        var result = await CatchUpAsync(recovered);
+
+        Assert.Equal(CatchUpEffect.Restored, result.Effect);
+        Assert.Equal(["eve", "joe"], NamesOf(await recovered.ReadAsync()));
+        Assert.Empty(await FindDifferencesAsync(recovered));
+        await RestoreAsync(recovered, moment: default, onlyMissing: true);
+        Assert.Equal(["bob", "eve", "joe"], NamesOf(await recovered.ReadAsync()));
+    });
+
+    [Fact]
+    public Task Recovery_of_regions_from_before_the_loss_keeps_their_items() => GrainScheduler.RunAsync(async () =>
+    {
+        var restored = await RestoreWithoutPackAsync(isBackedUpBeforeReturn: false);
+        await restored.ChangeAsync("joe");
+        await restored.KeepAsync();
+        var recovered = new VaultedSubscriber(_ann.World.Cluster, _vault.Store);
+
+        var result = await CatchUpAsync(recovered);
+
+        Assert.Equal(CatchUpEffect.Continued, result.Effect);
+        Assert.Equal(["bob", "eve", "joe"], NamesOf(await recovered.ReadAsync()));
+    });
+
+    [Fact]
+    public async Task Entry_that_cannot_be_parsed_marks_no_gap_state()
+    {
+        var draft = new EntryDraft(VaultSample.Noon, "phone", Guid.Empty, new byte[] { 0xFF });
+        IReadOnlyList<Entry>[] runs = [[Entry.Create(draft, 2, Entry.Origin(new LedgerId("ann")), "1.0.0")]];
+
+        Assert.False(await GapState.IsAtAsync(1, runs.ToAsyncEnumerable(), Stop));
+    }
+
     private static IEnumerable<string> NamesOf(SubscriberState state) => state.FindCollection(CollectionId.Contacts)!.Items.Items.Select(item => item.Name);
 
     private static async Task DamageAsync(string pack)
@@ -132,6 +174,13 @@ public sealed class ReturnedPackTests : IDisposable
         var note = await subscriber.World.Cluster.DriveAsync(writer.RehearseAsync(TimeSpan.FromMinutes(5), Stop));
         Assert.True(note.Last == "ann" || note.Differing.Count > 0, "No restore test has run.");
         return note.Differing.Values;
+    }
+
+    private async Task<CatchUpResult> CatchUpAsync(VaultedSubscriber subscriber)
+    {
+        var catchUp = new SubscriberCatchUp(subscriber.World.Ledger.Settings, new PackReader(_vault.Store, await _vault.OpenKeysAsync()));
+        var history = await _vault.ReadHistoryAsync();
+        return await subscriber.World.Cluster.DriveAsync(catchUp.RunAsync(history, Stop));
     }
 
     private async Task RestoreAsync(VaultedSubscriber subscriber, HistoryMoment moment, bool onlyMissing)
