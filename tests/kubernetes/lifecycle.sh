@@ -71,10 +71,16 @@ no_false_alarm_is_logged() {
     if grep -E 'was wiped|no reachable region contains a deployment|No silo is known' logs/init.log; then return 1; fi
 }
 
+# The list of processes is incomplete for its first ten seconds, and the check then says to try again.
+check_has_all_processes() {
+    first_start 6 >logs/pim-check.log || true
+    ! grep 'The list of processes is incomplete' logs/pim-check.log
+}
+
 # Azurite has no versioning and calls itself geo-redundant, which the check rightly reports.
 only_the_emulator_fails_the_check() {
     first_start 5 | awk '$1 == "Token" { print $2 }' >owners.tokens
-    first_start 6 >logs/pim-check.log || true
+    await 60 check_has_all_processes
     prints lifecycle-rules: awk '$1 == "FAIL" { print $2 }' logs/pim-check.log
     grep -E '^pass +(recovery-key|mtls|two-owners|garbage-collection):' logs/pim-check.log | wc -l | grep -x 4
     echo "> $(tail -n 1 logs/pim-check.log)"
