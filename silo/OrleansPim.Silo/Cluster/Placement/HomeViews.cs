@@ -27,8 +27,16 @@ internal sealed class HomeViews(RolloutWatch rollouts, SiloAnswers answers, IClu
     /// <summary>Whether a member runs a version without probes and leases.</summary>
     public bool HasOlderMember => ListMembers().Older.Count > 0;
 
+    /// <summary>Whether to probe a member. A home that dies just after joining may never send its manifest, so its version decides until then.</summary>
+    public bool IsProbed(SiloAddress silo)
+    {
+        if (HasProbe(silo) is { } hasProbe)
+            return hasProbe;
+        return rollouts.Plan.Silos.TryGetValue(silo, out var version) && SiloVersion.HasProbe(version);
+    }
+
     /// <summary>Whether a member answers probes; <see langword="null"/> if its manifest is unknown, as just after it has joined.</summary>
-    public bool? HasProbe(SiloAddress silo) => manifests.Current.Silos.TryGetValue(silo, out var manifest) ? SiloProbes.IsIn(manifest) : null;
+    private bool? HasProbe(SiloAddress silo) => manifests.Current.Silos.TryGetValue(silo, out var manifest) ? SiloProbes.IsIn(manifest) : null;
 
     private MemberList ListMembers()
     {

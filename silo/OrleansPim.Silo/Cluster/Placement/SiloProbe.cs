@@ -31,7 +31,7 @@ internal sealed partial class SiloProbe(
         watch.SuspendLeases(views.HasOlderMember);
 
         // A silo of version 0.6.0 would log a warning for every probe. Only the membership finds it dead.
-        var probed = peers.FindAll(silo => views.HasProbe(silo) == true);
+        var probed = peers.FindAll(views.IsProbed);
         var due = answers.Advance(probed, isBusy);
         var view = views.Current;
         leases.Adopt(view, peers);

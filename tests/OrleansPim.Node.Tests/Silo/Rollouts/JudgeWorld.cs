@@ -96,6 +96,12 @@ internal sealed class SimulatedMembers : IClusterMembershipService
                 Address(silo.Index), SiloStatus.Active, silo.Item == SiloVersion.Unnamed ? "Silo" : SiloVersion.ToName("Silo", silo.Item))),
         new MembershipVersion(CurrentSnapshot.Version.Value + 1));
 
+    public void BeginShutdown(SiloAddress silo)
+    {
+        var member = new ClusterMember(silo, SiloStatus.ShuttingDown, CurrentSnapshot.Members[silo].Name);
+        CurrentSnapshot = new(CurrentSnapshot.Members.SetItem(silo, member), new MembershipVersion(CurrentSnapshot.Version.Value + 1));
+    }
+
     public ValueTask Refresh(MembershipVersion minimumVersion = default, CancellationToken cancellationToken = default) => ValueTask.CompletedTask;
 
     public Task<bool> TryKill(SiloAddress siloAddress) => throw new NotSupportedException();
