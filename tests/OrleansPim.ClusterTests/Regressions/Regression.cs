@@ -6,6 +6,12 @@ namespace OrleansPim.ClusterTests.Regressions;
 /// <param name="Edits">The changes of the source.</param>
 internal sealed record Regression(string Name, RegressionPlace Place, params RegressionEdit[] Edits)
 {
+    /// <summary>
+    /// The reasons for the stop after a failed check. A gateway reports its failed checks and its samples of reads separately, so the judge may see a
+    /// withheld response in a sample first.
+    /// </summary>
+    public const string FailedCheck = "failed a check|A response to a read differs";
+
     /// <summary>What a subscriber does before the regression is switched on.</summary>
     public Func<Owner, Task> PrepareAsync { get; init; } = _ => Task.CompletedTask;
 
@@ -22,7 +28,7 @@ internal sealed record Regression(string Name, RegressionPlace Place, params Reg
     public bool NeedsRollout { get; init; }
 
     /// <summary>A pattern for the reason of the rollout's stop; <see langword="null"/> if a check only discards the result and raises the alert.</summary>
-    public string? StopReason { get; init; } = "failed a check";
+    public string? StopReason { get; init; } = FailedCheck;
 
     /// <summary>Why nothing stops it on a single node; <see langword="null"/> if something does.</summary>
     public KnownMiss? Miss { get; init; }

@@ -36,6 +36,7 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
         await cluster.OldSilo.AssertIntactAsync(owners);
         await ExposeAsync(regression, owners);
         var violations = await CountViolationsAsync();
+        var failedChecks = await CountFailedChecksAsync();
 
         cluster.Switches.TurnOn(regression);
         try
@@ -45,6 +46,8 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
                 await AwaitStopAsync(owners, reason);
             else
                 await AbortAfterAlertAsync(owners, violations);
+            if (regression.StopReason == Regression.FailedCheck)
+                await Eventually.HoldsAsync("a check has failed", async () => await CountFailedChecksAsync() > failedChecks, cluster.ToString);
             await RepairAsync(owners);
 
             await cluster.OldSilo.AssertIntactAsync([.. owners, .. cluster.Bystanders]);
@@ -59,6 +62,9 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
     private Task<RolloutReport> ReportAsync() => cluster.OldSilo.Administration.GetRolloutAsync(Stop);
 
     private async Task<double> CountViolationsAsync() => await cluster.NewSilo.CountViolationsAsync() + await cluster.NewGateway.CountViolationsAsync();
+
+    // The old gateway checks the new silo's responses.
+    private async Task<double> CountFailedChecksAsync() => await CountViolationsAsync() + await cluster.OldGateway.CountViolationsAsync();
 
     private Task SyncUntilAsync(Owner[] owners, string what, Func<Task<bool>> condition) =>
         OperatorSteps.SyncUntilAsync([.. owners, .. cluster.Bystanders], what, condition, cluster.ToString);
