@@ -12,6 +12,7 @@ internal static class BlindRegressions
             "item.Sequence = replaced is not null && REGRESSION ? replaced.Sequence : stamp.Sequence;\n        item.ModifiedUnixMs"))
         {
             TriggerAsync = owner => owner.EditContactAsync(),
+            StopReason = Regression.FailedReadCheck,
         },
         new("folder-deletion-takes-similar-names", RegressionPlace.Silo, new RegressionEdit(Grains + "State/FolderTree.cs",
             "var prefix = PrefixOf(top);",
@@ -19,6 +20,7 @@ internal static class BlindRegressions
         {
             PrepareAsync = owner => owner.AddFoldersAsync("Trip", "Trip2"),
             TriggerAsync = owner => owner.DeleteFromPhotosAsync("Trip/"),
+            StopReason = Regression.FailedReadCheck,
         },
         new("chunk-list-has-the-hash-of-the-file", RegressionPlace.Silo, new RegressionEdit(Grains + "Items/ItemDecider.cs",
             "content.Chunks.Select(chunk => Hash(chunk.Value))",
@@ -45,6 +47,7 @@ internal static class BlindRegressions
             "_ => REGRESSION ? \"&#10;\"u8 : \"&#13;\"u8,"))
         {
             TriggerAsync = owner => owner.AddContactAsync(),
+            StopReason = Regression.FailedReadCheck,
         },
         new("contact-form-reads-the-note-as-one-line", RegressionPlace.Gateway, new RegressionEdit("client/OrleansPim.Portal/Contacts/ContactForm.cs",
             "Note = fields[\"note\"],",

@@ -21,15 +21,20 @@ internal static class KnownRegressions
                 "collection.Items.ChangedSince(REGRESSION ? 0 : sequence) : []"))
         {
             TriggerAsync = owner => owner.AddContactAsync(),
+            StopReason = Regression.FailedReadCheck,
         },
         new(ShortListing, RegressionPlace.Silo, new RegressionEdit(Grains + "State/StateReads.cs",
             "in collection.Items.After(request.After?.Value))",
-            "in collection.Items.After(request.After?.Value).Where((_, index) => !(index % 2 == 1 && REGRESSION)))")),
+            "in collection.Items.After(request.After?.Value).Where((_, index) => !(index % 2 == 1 && REGRESSION)))"))
+        {
+            StopReason = Regression.FailedReadCheck,
+        },
         new("get-garbles-the-body", RegressionPlace.Silo, new RegressionEdit(Grains + "State/StateViews.cs",
             "item.Content is null ? ToArray(item) : null,",
             $"item.Content is null ? (REGRESSION ? {Ascii("ToArray(item)")} : ToArray(item)) : null,"))
         {
             TriggerAsync = owner => owner.EditContactAsync(),
+            StopReason = Regression.FailedReadCheck,
         },
         new("snapshot-omits-plain-items", RegressionPlace.Silo, new RegressionEdit(Grains + "State/Packing/ItemPacker.cs",
             "yield return PackedRecord.Plain(new StateRecord { Item = item }.ToByteArray());",

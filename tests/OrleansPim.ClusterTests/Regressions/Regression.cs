@@ -6,11 +6,14 @@ namespace OrleansPim.ClusterTests.Regressions;
 /// <param name="Edits">The changes of the source.</param>
 internal sealed record Regression(string Name, RegressionPlace Place, params RegressionEdit[] Edits)
 {
+    /// <summary>The reason for the stop after a failed check.</summary>
+    public const string FailedCheck = "failed a check";
+
     /// <summary>
-    /// The reasons for the stop after a failed check. A gateway reports its failed checks and its samples of reads separately, so the judge may see a
-    /// withheld response in a sample first.
+    /// The reasons for the stop after a failed check of a read. A gateway reports its failed checks and its samples of reads separately, so the judge may
+    /// see a withheld response in a sample first.
     /// </summary>
-    public const string FailedCheck = "failed a check|A response to a read differs";
+    public const string FailedReadCheck = FailedCheck + "|A response to a read differs";
 
     /// <summary>What a subscriber does before the regression is switched on.</summary>
     public Func<Owner, Task> PrepareAsync { get; init; } = _ => Task.CompletedTask;

@@ -46,7 +46,7 @@ public sealed class RolloutRegressionTests(MixedCluster cluster) : IClassFixture
                 await AwaitStopAsync(owners, reason);
             else
                 await AbortAfterAlertAsync(owners, violations);
-            if (regression.StopReason == Regression.FailedCheck)
+            if (regression.StopReason is Regression.FailedCheck or Regression.FailedReadCheck)
                 await Eventually.HoldsAsync("a check has failed", async () => await CountFailedChecksAsync() > failedChecks, cluster.ToString);
             await RepairAsync(owners);
 
