@@ -20,6 +20,7 @@ internal sealed class CatchUpCommit : IAsyncDisposable
     private readonly QuorumRegister _register;
     private readonly HeadRegister _heads;
     private readonly SubscriberWriteBack _writeBack;
+    private readonly CatchUpReplays _replays;
     private LedgerHead? _before;
 
     public CatchUpCommit(LedgerSettings settings, PackReader packs, VaultHistory history)
@@ -30,24 +31,15 @@ internal sealed class CatchUpCommit : IAsyncDisposable
         _heads = new HeadRegister(_register, _blobs, settings);
         var attempt = new RestoreAttempt(settings.Ids.NextId(), settings.Time.GetUtcNow()) { PausesListings = true };
         _writeBack = new SubscriberWriteBack(settings, packs, attempt);
+        _replays = new CatchUpReplays(packs, history, _writeBack.NewNewborn(history.Subscriber));
     }
 
     /// <summary>Acquires the head, so that any later writer, and any later condemnation, makes the commit fail (rule G4).</summary>
     public async Task<LedgerHead?> OpenAsync(CancellationToken cancellationToken) => _before = await _heads.OpenAsync(forWriting: true, cancellationToken);
 
-    /// <summary>Replays the vault's history, and writes nothing. It prefers entries to a state that repeats them, to keep the history.</summary>
-    /// <param name="known">The state that the history continues; <see langword="null"/> to replay all of it.</param>
-    /// <param name="cancellationToken">Stops the wait.</param>
-    public async Task<HistoryReplay> ReplayAsync(LedgerMemory<SubscriberState>? known, CancellationToken cancellationToken)
-    {
-        var replay = NewReplay(known, skipsSpareStates: true);
-        await replay.RunAsync(cancellationToken);
-        if (replay.Lost.Count == 0)
-            return replay;
-        replay = NewReplay(known, skipsSpareStates: false);
-        await replay.RunAsync(cancellationToken);
-        return replay;
-    }
+    /// <inheritdoc cref="CatchUpReplays.RunAsync"/>
+    public Task<HistoryReplay> ReplayAsync(LedgerMemory<SubscriberState>? known, CancellationToken cancellationToken) =>
+        _replays.RunAsync(known, cancellationToken);
 
     /// <summary>Writes the history, and commits its head.</summary>
     /// <param name="known">The state of the opened head, if the history continues it; otherwise <see langword="null"/>.</param>
@@ -58,7 +50,7 @@ internal sealed class CatchUpCommit : IAsyncDisposable
         var trial = await ReplayAsync(known, cancellationToken);
         if (trial.Chain == known?.Chain)
             return new CatchUpResult(CatchUpEffect.None);
-        var replay = NewReplay(known, trial.SkipsSpareStates);
+        var replay = _replays.Repeat(trial);
         var isAppended = known is not null && trial is { Lost.Count: 0, Beginning: null };
         var (head, state) = isAppended ? await AppendAsync(replay, cancellationToken) : await ReplaceAsync(replay, cancellationToken);
         head = await RenewCondemnedAsync(_writeBack.Summarize(head, state), cancellationToken);
@@ -75,16 +67,6 @@ internal sealed class CatchUpCommit : IAsyncDisposable
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _register.DisposeAsync();
-
-    // A replaced head keeps the vault's epoch, so it needs the state that devices were served: the one that follows from a gap state.
-    // A continued head may have the items of the gap, which that state would remove from the regions.
-    private HistoryReplay NewReplay(LedgerMemory<SubscriberState>? known, bool skipsSpareStates) =>
-        new(_packs, _history, _writeBack.NewNewborn(_history.Subscriber))
-        {
-            Known = known,
-            SkipsSpareStates = skipsSpareStates,
-            UsesGapStatesBefore = known is null ? long.MaxValue : 0,
-        };
 
     private async Task<(LedgerHead Head, SubscriberState State)> AppendAsync(HistoryReplay replay, CancellationToken cancellationToken)
     {

@@ -106,10 +106,11 @@ public sealed class ReturnedPackTests : IDisposable
         Assert.Equal(["bob", "eve", "joe"], NamesOf(await recovered.ReadAsync()));
     });
 
-    [Fact]
-    public Task Recovery_of_regions_from_before_the_loss_keeps_their_items() => GrainScheduler.RunAsync(async () =>
+    /// <summary>With any other state, a later recovery of the head would remove items from the listings, without a new epoch.</summary>
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Recovery_of_regions_from_before_the_loss_writes_the_state_that_was_served(bool isBackedUpBeforeReturn) => GrainScheduler.RunAsync(async () =>
     {
-        var restored = await RestoreWithoutPackAsync(isBackedUpBeforeReturn: false);
+        var restored = await RestoreWithoutPackAsync(isBackedUpBeforeReturn);
         await restored.ChangeAsync("joe");
         await restored.KeepAsync();
         var recovered = new VaultedSubscriber(_ann.World.Cluster, _vault.Store);
@@ -117,7 +118,83 @@ public sealed class ReturnedPackTests : IDisposable
         var result = await CatchUpAsync(recovered);
 
         Assert.Equal(CatchUpEffect.Continued, result.Effect);
-        Assert.Equal(["bob", "eve", "joe"], NamesOf(await recovered.ReadAsync()));
+        Assert.Equal(["eve", "joe"], NamesOf(await recovered.ReadAsync()));
+        Assert.Empty(await FindDifferencesAsync(recovered));
+        await RestoreAsync(recovered, moment: default, onlyMissing: true);
+        await recovered.KeepAsync();
+        var again = new VaultedSubscriber(new SimulatedCluster(3, seed: 72), _vault.Store);
+        await CatchUpAsync(again);
+        Assert.Equal(["bob", "eve", "joe"], NamesOf(await again.ReadAsync()));
+    });
+
+    /// <summary>The old regions end with the lost pack's entries, or with the vault's last entry before the restore.</summary>
+    /// <remarks>A head that ends with a deleted pack is unknown to the vault, so rule F2 replaces it.</remarks>
+    [Theory, InlineData(false, false), InlineData(false, true), InlineData(true, false)]
+    public Task Recovery_of_regions_from_before_the_loss_keeps_the_items_that_the_vault_lacks(bool isDeleted, bool endsWithPack) =>
+        GrainScheduler.RunAsync(async () =>
+        {
+            var pack = await BackUpFirstContactAsync();
+            var copy = new VaultedSubscriber(new SimulatedCluster(3, seed: 72), _vault.Store);
+            await CatchUpAsync(copy);
+            await BackUpSecondContactAsync();
+            if (isDeleted)
+                File.Delete(pack);
+            else
+                await DamageAsync(pack);
+            var restored = await RestoreAndBackUpAsync();
+            var old = endsWithPack ? copy : _ann;
+            var recovered = new VaultedSubscriber(old.World.Cluster, _vault.Store);
+
+            var result = await CatchUpAsync(recovered);
+
+            Assert.Equal(["eve", "joe"], NamesOf(await restored.ReadAsync()));
+            Assert.Equal(CatchUpEffect.Continued, result.Effect);
+            Assert.Equal(["bob", "eve", "joe"], NamesOf(await recovered.ReadAsync()));
+        });
+
+    [Fact]
+    public Task Recovery_of_regions_from_before_a_deleted_pack_writes_the_state_that_was_served() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await _ann.KeepAsync();
+        var copy = new VaultedSubscriber(new SimulatedCluster(3, seed: 72), _vault.Store);
+        await CatchUpAsync(copy);
+        await _ann.ChangeAsync("bob");
+        var pack = await BackUpAsync();
+        await BackUpSecondContactAsync();
+        File.Delete(pack);
+        await RestoreAndBackUpAsync();
+
+        var result = await CatchUpAsync(copy);
+
+        Assert.Equal(CatchUpEffect.Continued, result.Effect);
+        Assert.Empty(result.Lost);
+        Assert.Equal(["eve", "joe"], NamesOf(await copy.ReadAsync()));
+    });
+
+    /// <summary>The pack returns with its entries intact, and with damage in its first piece, which is a part of the photo.</summary>
+    [Fact]
+    public Task Recovery_of_regions_from_before_the_loss_keeps_a_photo_that_the_vault_cannot_read() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await _ann.KeepAsync();
+        await _ann.PutPhotoAsync();
+        var pack = await BackUpAsync();
+        await BackUpSecondContactAsync();
+        var photo = (await _ann.ReadAsync()).Chunks().ToList();
+        var intact = await File.ReadAllBytesAsync(pack, Stop);
+        File.Delete(pack);
+        var restored = await RestoreAndBackUpAsync();
+        await File.WriteAllBytesAsync(pack, intact, Stop);
+        await DamageAsync(pack);
+        var recovered = new VaultedSubscriber(_ann.World.Cluster, _vault.Store);
+
+        await CatchUpAsync(recovered);
+
+        Assert.Empty((await restored.ReadAsync()).Chunks());
+        Assert.NotEmpty(photo);
+        Assert.Equal(photo, (await recovered.ReadAsync()).Chunks());
+        Assert.Equal(["eve", "joe"], NamesOf(await recovered.ReadAsync()));
     });
 
     [Fact]
@@ -142,7 +219,8 @@ public sealed class ReturnedPackTests : IDisposable
     // Ends with the pack back in the vault, and a backup of the new regions.
     private async Task<VaultedSubscriber> RestoreWithoutPackAsync(bool isBackedUpBeforeReturn)
     {
-        var pack = await BackUpTwoContactsAsync();
+        var pack = await BackUpFirstContactAsync();
+        await BackUpSecondContactAsync();
         var intact = await File.ReadAllBytesAsync(pack, Stop);
         await DamageAsync(pack);
         var regions = new RestoredRegions(_vault.Store);
@@ -156,16 +234,37 @@ public sealed class ReturnedPackTests : IDisposable
     }
 
     // Returns the path of the pack with the first contact.
-    private async Task<string> BackUpTwoContactsAsync()
+    private async Task<string> BackUpFirstContactAsync()
     {
         await _ann.World.ProvisionAsync();
         await _ann.KeepAsync();
         await _ann.ChangeAsync("bob");
-        await _ann.KeepAsync();
+        return await BackUpAsync();
+    }
+
+    private async Task BackUpSecondContactAsync()
+    {
         await _ann.ChangeAsync("eve");
         await _ann.KeepAsync();
+    }
+
+    // Returns the path of the new pack.
+    private async Task<string> BackUpAsync()
+    {
+        await _ann.KeepAsync();
         var packs = await _vault.Store.ListAsync(PackName.Folder, Stop);
-        return Path.Combine(_vault.Root, packs[1].Name);
+        return Path.Combine(_vault.Root, packs[^1].Name);
+    }
+
+    // The new regions get one more contact before their backup.
+    private async Task<VaultedSubscriber> RestoreAndBackUpAsync()
+    {
+        var regions = new RestoredRegions(_vault.Store);
+        var restored = await regions.RunAsync();
+        regions.PassBeginning();
+        await restored.ChangeAsync("joe");
+        await restored.KeepAsync();
+        return restored;
     }
 
     private async Task<IEnumerable<string>> FindDifferencesAsync(VaultedSubscriber subscriber)
