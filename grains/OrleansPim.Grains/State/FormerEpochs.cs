@@ -22,6 +22,10 @@ internal static class FormerEpochs
     public static long? FindNewestLoss(SubscriberState state) =>
         state.Stored.FormerLives.Max(former => (long?)Math.Max(former.Sequence, former.LastSurviving));
 
+    /// <summary>Whether the ledger has continued from a state that lacked earlier entries, at a sequence or after it.</summary>
+    public static bool HasGapStateSince(SubscriberState state, long sequence) =>
+        state.Stored.FormerLives.Any(former => former.LastSurviving > 0 && former.LastSurviving >= sequence);
+
     /// <summary>Whether an entry records that the state at a sequence lacks some of the entries before it.</summary>
     public static bool AcceptsGap(Entry entry, long sequence)
     {

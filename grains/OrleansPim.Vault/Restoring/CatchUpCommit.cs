@@ -52,7 +52,7 @@ internal sealed class CatchUpCommit : IAsyncDisposable
             return new CatchUpResult(CatchUpEffect.None);
         var replay = _replays.Repeat(trial);
         var isAppended = known is not null && trial is { Lost.Count: 0, Beginning: null };
-        var (head, state) = isAppended ? await AppendAsync(replay, cancellationToken) : await ReplaceAsync(replay, cancellationToken);
+        var (head, state) = isAppended ? await AppendAsync(replay, trial, cancellationToken) : await ReplaceAsync(replay, trial, cancellationToken);
         head = await RenewCondemnedAsync(_writeBack.Summarize(head, state), cancellationToken);
 
         // Rules D1 and D2: the regions must yield the state that the vault did.
@@ -68,13 +68,12 @@ internal sealed class CatchUpCommit : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _register.DisposeAsync();
 
-    private async Task<(LedgerHead Head, SubscriberState State)> AppendAsync(HistoryReplay replay, CancellationToken cancellationToken)
+    private async Task<(LedgerHead Head, SubscriberState State)> AppendAsync(HistoryReplay replay, HistoryReplay trial, CancellationToken cancellationToken)
     {
         var entries = new List<Entry>();
         await foreach (var run in replay.ReadAsync(cancellationToken))
             entries.AddRange(run);
-        if (replay.Lost.Count > 0 || replay.Beginning is not null)
-            throw new Storage.VaultUnavailableException($"A pack of {_history.Subscriber} was readable only some of the time.");
+        CheckRepeated(replay, trial);
         await CopyAsync(entries.SelectMany(SubscriberState.ContentOf), cancellationToken);
         var head = await new HistoryWriter(_blobs, _settings).ExtendAsync(_before!, entries, cancellationToken);
         await _blobs.Blobs.Background.WhenIdleAsync(ContentCopy.LaggardPatience, _settings.Time);
@@ -82,11 +81,21 @@ internal sealed class CatchUpCommit : IAsyncDisposable
     }
 
     // The old head's blobs may still be deleted late, so the new head takes over its condemned list.
-    private async Task<(LedgerHead Head, SubscriberState State)> ReplaceAsync(HistoryReplay replay, CancellationToken cancellationToken)
+    private async Task<(LedgerHead Head, SubscriberState State)> ReplaceAsync(HistoryReplay replay, HistoryReplay trial, CancellationToken cancellationToken)
     {
         var (head, state) = await _writeBack.PrepareAsync(_history, replay, cancellationToken);
+        CheckRepeated(replay, trial);
         await CopyAsync(state.Chunks(), cancellationToken);
         return (_before is { Condemned.Count: > 0 } before ? head.Condemning(before.Condemned, before.CondemnedAt) : head, state);
+    }
+
+    // The decision to write rests on the trial, so the written replay must have read the same.
+    private void CheckRepeated(HistoryReplay replay, HistoryReplay trial)
+    {
+        var hasSameBeginning = replay.Beginning?.Chain == trial.Beginning?.Chain;
+        var hasSameLoss = replay.Lost.SequenceEqual(trial.Lost);
+        if (!hasSameBeginning || !hasSameLoss)
+            throw new Storage.VaultUnavailableException($"A pack of {_history.Subscriber} was readable only some of the time.");
     }
 
     // The repair that follows the commit reports the chunks that the vault lacks.

@@ -10,7 +10,7 @@ namespace OrleansPim.Vault.Restoring;
 /// <summary>Chooses the replay of the vault's history that a recovery writes. It writes nothing itself.</summary>
 /// <remarks>
 /// A recovered ledger keeps the vault's epoch, so it needs the state that devices were served: the one that follows from a <see cref="GapState"/>. The
-/// exception is a continued head from before that state with data that the vault lacks. That state would remove the only copy.
+/// exception is a head that the vault's entries continue without that state, and that has data which the vault lacks: it may be the only copy.
 /// </remarks>
 /// <param name="packs">Reads the packs.</param>
 /// <param name="history">All pieces of the subscriber.</param>
@@ -34,10 +34,7 @@ internal sealed class CatchUpReplays(PackReader packs, VaultHistory history, Sub
             return replay;
         }
 
-        if (known is null)
-            return replay;
-        var crossesLoss = FormerEpochs.FindNewestLoss(replay.State) >= known.Chain.Sequence;
-        if (!crossesLoss)
+        if (known is null || !FormerEpochs.HasGapStateSince(replay.State, known.Chain.Sequence))
             return replay;
         return await TryReplayServedAsync(known, cancellationToken) ?? replay;
     }
@@ -45,11 +42,10 @@ internal sealed class CatchUpReplays(PackReader packs, VaultHistory history, Sub
     /// <summary>Returns a replay that has not begun, and that reads the same pieces as a finished one.</summary>
     public HistoryReplay Repeat(HistoryReplay replay) => NewReplay(replay.Known, replay.SkipsSpareStates, replay.UsesGapStatesBefore);
 
-    // Whether the replay reaches a sequence by entries, instead of beginning with a state at or after it.
-    private static bool HasEntriesOf(HistoryReplay replay, long sequence) => replay.Beginning is not { } beginning || beginning.Chain.Sequence < sequence;
+    private static HashSet<BlobHash> HashRecords(SubscriberState state) => [.. state.ToRecords().Select(record => BlobHash.Of(record.Span))];
 
-    private HistoryReplay NewReplay(LedgerMemory<SubscriberState>? known, bool skipsSpareStates, long usesGapStatesBefore) =>
-        new(packs, history, newborn)
+    private HistoryReplay NewReplay(LedgerMemory<SubscriberState>? known, bool skipsSpareStates, long usesGapStatesBefore, HistoryMoment moment = default) =>
+        new(packs, history, newborn, moment)
         {
             Known = known,
             SkipsSpareStates = skipsSpareStates,
@@ -59,19 +55,28 @@ internal sealed class CatchUpReplays(PackReader packs, VaultHistory history, Sub
     // Returns null if no gap state follows the head, or if the vault could not restore all that the head has.
     private async Task<HistoryReplay?> TryReplayServedAsync(LedgerMemory<SubscriberState> known, CancellationToken cancellationToken)
     {
-        var head = known.Chain.Sequence;
         var served = NewReplay(known: null, skipsSpareStates: true, AllGapStates);
         await served.RunAsync(cancellationToken);
-        if (served.Lost.Count > 0 || HasEntriesOf(served, head))
+        var replacesHead = served.Beginning?.Chain.Sequence >= known.Chain.Sequence;
+        if (!replacesHead || served.Lost.Count > 0)
+            return null;
+        if (!await CanRestoreAsync(known, cancellationToken))
             return null;
 
-        var whole = NewReplay(known: null, skipsSpareStates: true, usesGapStatesBefore: head);
-        await whole.RunAsync(cancellationToken);
-        if (whole.Lost.Count > 0 || !HasEntriesOf(whole, head))
-            return null;
-
-        var removed = known.State.Chunks().Except(served.State.Chunks());
+        // The new head lacks the old one's history too, which may name any chunk of the vault.
+        var named = known.State.Chunks().Concat(history.Content.Keys);
+        var removed = named.Except(served.State.Chunks());
         return await AreReadableAsync(removed, cancellationToken) ? served : null;
+    }
+
+    private async Task<bool> CanRestoreAsync(LedgerMemory<SubscriberState> known, CancellationToken cancellationToken)
+    {
+        var head = known.Chain.Sequence;
+        var replay = NewReplay(known: null, skipsSpareStates: true, usesGapStatesBefore: head, new HistoryMoment(head, Time: null));
+        await replay.RunAsync(cancellationToken);
+        if (replay is not { Lost.Count: 0, Past: { } restored })
+            return false;
+        return HashRecords(restored).SetEquals(HashRecords(known.State));
     }
 
     private async Task<bool> AreReadableAsync(IEnumerable<BlobHash> chunks, CancellationToken cancellationToken)

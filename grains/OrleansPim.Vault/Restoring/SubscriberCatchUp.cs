@@ -12,7 +12,8 @@ namespace OrleansPim.Vault.Restoring;
 /// <remarks>
 /// <para>The vault has only entries that a quorum once accepted, so it is one more survivor. The cases, by the head in the regions:</para>
 /// <para>1. Its history contains the vault's newest entry. It stays.</para>
-/// <para>2. The vault's history contains it. The later entries are appended byte for byte, so the ledger is again a prefix of its true history.</para>
+/// <para>2. The vault's history contains it. The later entries are appended byte for byte, so the ledger is again a prefix of its true history.
+/// Across a gap, <see cref="CatchUpReplays"/> decides whether the head is replaced instead.</para>
 /// <para>3. There is none. The vault's history is written, unless the regions' segments reach further. An operator then chooses.</para>
 /// <para>4. The vault's history has abandoned its epoch after an earlier loss. That history replaces it.</para>
 /// <para>5. Otherwise the histories have forked. The head stays, and an operator decides.</para>

@@ -152,6 +152,34 @@ public sealed class ReturnedPackTests : IDisposable
             Assert.Equal(["bob", "eve", "joe"], NamesOf(await recovered.ReadAsync()));
         });
 
+    /// <summary>The first pack stays damaged. The second one is put back.</summary>
+    [Fact]
+    public Task Recovery_keeps_the_items_that_the_regions_have_kept_across_an_earlier_gap() => GrainScheduler.RunAsync(async () =>
+    {
+        var first = await BackUpFirstContactAsync();
+        await BackUpSecondContactAsync();
+        await DamageAsync(first);
+        var restored = await RestoreAndBackUpAsync();
+        await CatchUpAsync(new VaultedSubscriber(_ann.World.Cluster, _vault.Store));
+        await restored.ChangeAsync("kim");
+        var second = await BackUpAsync(restored);
+        await restored.ChangeAsync("lea");
+        await restored.KeepAsync();
+        var intact = await File.ReadAllBytesAsync(second, Stop);
+        await DamageAsync(second);
+        var regions = new RestoredRegions(_vault.Store);
+        var again = await regions.RunAsync();
+        regions.PassBeginning();
+        await again.KeepAsync();
+        await File.WriteAllBytesAsync(second, intact, Stop);
+        var recovered = new VaultedSubscriber(_ann.World.Cluster, _vault.Store);
+
+        await CatchUpAsync(recovered);
+
+        Assert.Equal(["eve", "joe", "lea"], NamesOf(await again.ReadAsync()));
+        Assert.Equal(["bob", "eve", "joe", "kim", "lea"], NamesOf(await recovered.ReadAsync()));
+    });
+
     [Fact]
     public Task Recovery_of_regions_from_before_a_deleted_pack_writes_the_state_that_was_served() => GrainScheduler.RunAsync(async () =>
     {
@@ -160,7 +188,7 @@ public sealed class ReturnedPackTests : IDisposable
         var copy = new VaultedSubscriber(new SimulatedCluster(3, seed: 72), _vault.Store);
         await CatchUpAsync(copy);
         await _ann.ChangeAsync("bob");
-        var pack = await BackUpAsync();
+        var pack = await BackUpAsync(_ann);
         await BackUpSecondContactAsync();
         File.Delete(pack);
         await RestoreAndBackUpAsync();
@@ -179,7 +207,7 @@ public sealed class ReturnedPackTests : IDisposable
         await _ann.World.ProvisionAsync();
         await _ann.KeepAsync();
         await _ann.PutPhotoAsync();
-        var pack = await BackUpAsync();
+        var pack = await BackUpAsync(_ann);
         await BackUpSecondContactAsync();
         var photo = (await _ann.ReadAsync()).Chunks().ToList();
         var intact = await File.ReadAllBytesAsync(pack, Stop);
@@ -239,7 +267,7 @@ public sealed class ReturnedPackTests : IDisposable
         await _ann.World.ProvisionAsync();
         await _ann.KeepAsync();
         await _ann.ChangeAsync("bob");
-        return await BackUpAsync();
+        return await BackUpAsync(_ann);
     }
 
     private async Task BackUpSecondContactAsync()
@@ -249,9 +277,9 @@ public sealed class ReturnedPackTests : IDisposable
     }
 
     // Returns the path of the new pack.
-    private async Task<string> BackUpAsync()
+    private async Task<string> BackUpAsync(VaultedSubscriber subscriber)
     {
-        await _ann.KeepAsync();
+        await subscriber.KeepAsync();
         var packs = await _vault.Store.ListAsync(PackName.Folder, Stop);
         return Path.Combine(_vault.Root, packs[^1].Name);
     }
