@@ -27,6 +27,7 @@ public sealed class RegionSupervisor
     private readonly RepairContext _context;
     private readonly ConfigurationRegister _configurationRegister;
     private readonly RegionOrders _orders = new();
+    private readonly AsyncLock _inspection = new();
     private readonly RegionJudge _judge;
     private readonly RebuildQueue _rebuilds;
     private readonly NewcomerPromotion _newcomers;
@@ -163,35 +164,18 @@ public sealed class RegionSupervisor
         await Task.WhenAll(_rebuilds.Running, _raiseTask);
     }
 
-    /// <summary>Inspects every store once, evaluates its standing, and starts any rebuild that is due.</summary>
+    /// <summary>Inspects every store once, evaluates its standing, and starts any rebuild that is due. It first waits for a running inspection.</summary>
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
-        var (known, findings) = await LookAsync(cancellationToken);
-        if (_settings.FindFault(known, findings) is { } fault)
+        await _inspection.TakeAsync(cancellationToken);
+        try
         {
-            if (fault != SettingsFault)
-                RepairLog.SettingsWrong(_context.Logger, fault);
-            SettingsFault = fault;
-            RegionJudge.Dismiss(_regions, fault);
-            Publish(findings);
-            return;
+            await InspectAloneAsync(cancellationToken);
         }
-
-        SettingsFault = null;
-        var underUnknownKeys = known is null ? [] : _keys.Evaluate(known, findings);
-        if (DescribeHold(underUnknownKeys) is { } hold)
+        finally
         {
-            if (hold != KeyHold)
-                RepairLog.UnknownKey(_context.Logger, hold);
-            RegionJudge.Dismiss(_regions, hold);
+            _inspection.Release();
         }
-        else if (known is not null)
-        {
-            await JudgeAsync(findings, known, cancellationToken);
-        }
-
-        Publish(findings);
-        _underUnknownKeys = underUnknownKeys;
     }
 
     /// <summary>Suspends a region's vote in every process at an operator's request, and prevents its rebuild until a further request.</summary>
@@ -271,6 +255,36 @@ public sealed class RegionSupervisor
         return loop.RunAsync(_ => _configurationRegister.ChangeAsync(Apply, cancellationToken), cancellationToken);
 
         ClusterConfiguration Apply(ClusterConfiguration? before) => change(before ?? throw new CorruptReplicasException("The configuration is missing."));
+    }
+
+    private async Task InspectAloneAsync(CancellationToken cancellationToken)
+    {
+        var (known, findings) = await LookAsync(cancellationToken);
+        if (_settings.FindFault(known, findings) is { } fault)
+        {
+            if (fault != SettingsFault)
+                RepairLog.SettingsWrong(_context.Logger, fault);
+            SettingsFault = fault;
+            RegionJudge.Dismiss(_regions, fault);
+            Publish(findings);
+            return;
+        }
+
+        SettingsFault = null;
+        var underUnknownKeys = known is null ? [] : _keys.Evaluate(known, findings);
+        if (DescribeHold(underUnknownKeys) is { } hold)
+        {
+            if (hold != KeyHold)
+                RepairLog.UnknownKey(_context.Logger, hold);
+            RegionJudge.Dismiss(_regions, hold);
+        }
+        else if (known is not null)
+        {
+            await JudgeAsync(findings, known, cancellationToken);
+        }
+
+        Publish(findings);
+        _underUnknownKeys = underUnknownKeys;
     }
 
     // The markers must be read after the configuration: only then has a named incarnation that is not found really ended. With older markers, an incarnation

@@ -41,6 +41,34 @@ public sealed class RegionSupervisorTests
         Assert.False(supervisor.HasQuorum);
     }
 
+    /// <summary>A recovery inspects the stores while the supervisor's loop runs. Overlapping inspections corrupt its collections (lifetime 610).</summary>
+    [Fact]
+    public async Task Inspection_waits_for_the_one_that_is_running()
+    {
+        var cluster = new SimulatedCluster(3, seed: 1, isFormed: false);
+        var supervisor = NewSupervisor(cluster);
+        var reads = 0;
+        var overlappingReads = 0;
+        Task? second = null;
+        cluster.Faults[0].FailsRead = StartSecondAtFirstRead;
+
+        await cluster.DriveAsync(supervisor.InspectAsync(Stop));
+        Assert.NotNull(second);
+        await cluster.DriveAsync(second);
+
+        Assert.Equal(0, overlappingReads);
+        Assert.True(reads > 1, "The second inspection has read nothing.");
+
+        bool StartSecondAtFirstRead(BlobKey key)
+        {
+            if (Interlocked.Increment(ref reads) > 1)
+                return false;
+            second = supervisor.InspectAsync(Stop);
+            overlappingReads = reads - 1;
+            return false;
+        }
+    }
+
     [Fact]
     public async Task Forming_that_broke_off_is_finished_by_the_next()
     {
