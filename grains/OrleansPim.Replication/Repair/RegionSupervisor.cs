@@ -244,6 +244,9 @@ public sealed class RegionSupervisor
     /// <summary>Returns a task that completes when no rebuild is running.</summary>
     public Task WaitForRebuildAsync() => _rebuilds.Running;
 
+    /// <summary>Reads the markers without judging the stores, as a quarantine does. It may overlap with an inspection.</summary>
+    internal Task<IReadOnlyList<MarkerFinding>> ReadMarkersAsync(CancellationToken cancellationToken) => _configurationRegister.LookAsync(cancellationToken);
+
     // Sealing, the key ring and rebuilds write the configuration too, so a change may lose a race. It must be idempotent.
     private Task<ClusterConfiguration> ChangeAsync(Func<ClusterConfiguration, ClusterConfiguration> change, CancellationToken cancellationToken)
     {
@@ -294,7 +297,7 @@ public sealed class RegionSupervisor
         while (true)
         {
             var known = Configuration;
-            var findings = await _configurationRegister.LookAsync(cancellationToken);
+            var findings = await ReadMarkersAsync(cancellationToken);
 
             // Without stores there is no configuration to read. That is normal for a new deployment, and before a full restore.
             if (known is null && findings.All(finding => finding.State == MarkerState.Missing))

@@ -77,6 +77,7 @@ internal sealed class Performance(Stage stage)
         ["decides"] => _actors[who].DecideAsync(),
         ["begins", "anew"] => _actors[who].BeginAnewAsync(),
         ["inspects"] => _actors[who].InspectAsync(),
+        ["reads", "the", "markers"] => _actors[who].Process.Supervisor.ReadMarkersAsync(CancellationToken.None),
         ["looks", "once"] => stage.WitnessAsync(_actors[who], 1),
         ["looks", var times, "times"] => stage.WitnessAsync(_actors[who], NumberOf(times)),
         ["rebuilds"] => _actors[who].RebuildAsync(),
