@@ -66,8 +66,7 @@ internal sealed class TrialRestore(IVaultStore vault, DateTimeOffset horizon, Ha
             throw DeletionGuard.Fail($"changed what subscriber {before.Subscriber} is restored to: {fault}");
     }
 
-    private static bool AreEqual(SubscriberState one, SubscriberState? other) => other is not null
-        && one.ToRecords().Select(record => BlobHash.Of(record.Span)).ToHashSet().SetEquals(other.ToRecords().Select(record => BlobHash.Of(record.Span)));
+    private static bool AreEqual(SubscriberState one, SubscriberState? other) => other is not null && RecordHashes.AreEqual(one, other);
 
     private bool IsGoing(StoredPiece stored) => going.Contains(stored.Pack.Name);
 

@@ -45,7 +45,7 @@ internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
     {
         if (living.State is null)
             return living.Failure;
-        var (some, others) = (Digest(kept), Digest(living.State));
+        var (some, others) = (RecordHashes.Of(kept), RecordHashes.Of(living.State));
         if (!some.SetEquals(others))
             others = [.. WithFirstCreation(living.State, kept).Select(record => BlobHash.Of(record.Span))];
         var (lacking, surplus) = (others.Count(record => !some.Contains(record)), some.Count(record => !others.Contains(record)));
@@ -75,8 +75,6 @@ internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
             }
         }
     }
-
-    private static HashSet<BlobHash> Digest(SubscriberState state) => [.. state.ToRecords().Select(record => BlobHash.Of(record.Span))];
 
     private async Task<RehearsalResult> RunAsync(VaultHistory history, SubscriberTip? tip, CancellationToken cancellationToken)
     {

@@ -42,8 +42,6 @@ internal sealed class CatchUpReplays(PackReader packs, VaultHistory history, Sub
     /// <summary>Returns a replay that has not begun, and that reads the same pieces as a finished one.</summary>
     public HistoryReplay Repeat(HistoryReplay replay) => NewReplay(replay.Known, replay.SkipsSpareStates, replay.UsesGapStatesBefore);
 
-    private static HashSet<BlobHash> HashRecords(SubscriberState state) => [.. state.ToRecords().Select(record => BlobHash.Of(record.Span))];
-
     private HistoryReplay NewReplay(LedgerMemory<SubscriberState>? known, bool skipsSpareStates, long usesGapStatesBefore, HistoryMoment moment = default) =>
         new(packs, history, newborn, moment)
         {
@@ -76,7 +74,7 @@ internal sealed class CatchUpReplays(PackReader packs, VaultHistory history, Sub
         await replay.RunAsync(cancellationToken);
         if (replay is not { Lost.Count: 0, Past: { } restored })
             return false;
-        return HashRecords(restored).SetEquals(HashRecords(known.State));
+        return RecordHashes.AreEqual(restored, known.State);
     }
 
     private async Task<bool> AreReadableAsync(IEnumerable<BlobHash> chunks, CancellationToken cancellationToken)
