@@ -25,4 +25,17 @@ public sealed class ResizeCheckTests
         Assert.Equal(isRefused, refusal is not null);
         Assert.True(refusal is null || refusal.Contains("would stop serving: the gateway at http://west:8081", StringComparison.Ordinal), refusal);
     }
+
+    [Fact]
+    public async Task Resize_is_refused_while_the_list_stays_incomplete()
+    {
+        var stop = TestContext.Current.CancellationToken;
+        var time = new TestClock();
+        var alwaysNew = new ProcessListGrain(new TestClock(), silos: null!);
+
+        var check = new ResizeCheck(alwaysNew, NodeRole.Silo, time).FindObstacleAsync(stop);
+        await time.AdvanceUntilAsync(ProcessListGrain.HeartbeatInterval, "the check ends", () => check.IsCompleted);
+
+        Assert.StartsWith("The list of processes is incomplete", await check, StringComparison.Ordinal);
+    }
 }
