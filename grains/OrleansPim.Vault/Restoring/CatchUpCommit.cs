@@ -38,8 +38,8 @@ internal sealed class CatchUpCommit : IAsyncDisposable
     public async Task<LedgerHead?> OpenAsync(CancellationToken cancellationToken) => _before = await _heads.OpenAsync(forWriting: true, cancellationToken);
 
     /// <inheritdoc cref="CatchUpReplays.RunAsync"/>
-    public Task<HistoryReplay> ReplayAsync(LedgerMemory<SubscriberState>? known, CancellationToken cancellationToken) =>
-        _replays.RunAsync(known, cancellationToken);
+    public async Task<HistoryReplay> ReplayAsync(LedgerMemory<SubscriberState>? known, CancellationToken cancellationToken) =>
+        (await _replays.RunAsync(known, cancellationToken)).Replay;
 
     /// <summary>Writes the history, and commits its head.</summary>
     /// <param name="known">The state of the opened head, if the history continues it; otherwise <see langword="null"/>.</param>
@@ -47,7 +47,7 @@ internal sealed class CatchUpCommit : IAsyncDisposable
     /// <param name="cancellationToken">Stops the wait.</param>
     public async Task<CatchUpResult> WriteAsync(LedgerMemory<SubscriberState>? known, CatchUpEffect effect, CancellationToken cancellationToken)
     {
-        var trial = await ReplayAsync(known, cancellationToken);
+        var (trial, omitsItems) = await _replays.RunAsync(known, cancellationToken);
         if (trial.Chain == known?.Chain)
             return new CatchUpResult(CatchUpEffect.None);
         var replay = _replays.Repeat(trial);
@@ -62,7 +62,7 @@ internal sealed class CatchUpCommit : IAsyncDisposable
         await new LedgerExistence(_settings, _history.Subscriber).NoteAsync(() => Task.FromResult(ProfileChanges.NoteOf(state)), cancellationToken);
         await _heads.WriteAsync(head);
         await _register.FlushAsync(_settings.RegisterOptions.ReplicaTimeout);
-        return new CatchUpResult(effect) { Lost = replay.Lost };
+        return new CatchUpResult(effect) { Lost = replay.Lost, OmitsItems = omitsItems };
     }
 
     /// <inheritdoc/>

@@ -23,7 +23,7 @@ internal sealed class CatchUpReplays(PackReader packs, VaultHistory history, Sub
     /// <summary>Replays the vault's history. It prefers entries to a state that repeats them, to keep the history.</summary>
     /// <param name="known">The state that the history continues; <see langword="null"/> to replay all of it.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    public async Task<HistoryReplay> RunAsync(LedgerMemory<SubscriberState>? known, CancellationToken cancellationToken)
+    public async Task<ChosenReplay> RunAsync(LedgerMemory<SubscriberState>? known, CancellationToken cancellationToken)
     {
         var replay = NewReplay(known, skipsSpareStates: true, known is null ? AllGapStates : NoGapStates);
         await replay.RunAsync(cancellationToken);
@@ -31,16 +31,35 @@ internal sealed class CatchUpReplays(PackReader packs, VaultHistory history, Sub
         {
             replay = NewReplay(known, skipsSpareStates: false, AllGapStates);
             await replay.RunAsync(cancellationToken);
-            return replay;
+            return new ChosenReplay(replay, OmitsItems: false);
         }
 
         if (known is null || !FormerEpochs.HasGapStateSince(replay.State, known.Chain.Sequence))
-            return replay;
-        return await TryReplayServedAsync(known, cancellationToken) ?? replay;
+            return new ChosenReplay(replay, OmitsItems: false);
+        if (await TryReplayServedAsync(known, cancellationToken) is not { } served)
+            return new ChosenReplay(replay, OmitsItems: false);
+        return new ChosenReplay(served, OmitsItems: LacksItems(served.State, replay.State));
     }
 
     /// <summary>Returns a replay that has not begun, and that reads the same pieces as a finished one.</summary>
     public HistoryReplay Repeat(HistoryReplay replay) => NewReplay(replay.Known, replay.SkipsSpareStates, replay.UsesGapStatesBefore);
+
+    // A restore of missing items adds nothing to a deleted account, and no item whose UID has another name now.
+    private static bool LacksItems(SubscriberState served, SubscriberState complete) =>
+        !served.IsDeleted && complete.Collections.Values.Any(collection => LacksItems(served.FindCollection(collection.Id), collection));
+
+    private static bool LacksItems(CollectionState? served, CollectionState complete)
+    {
+        foreach (var item in complete.Items.Items)
+        {
+            var hasName = served?.Items.Find(item.Name) is not null;
+            var hasUid = item.Uid.Length > 0 && served?.Items.FindByUid(item.Uid) is not null;
+            if (!hasName && !hasUid)
+                return true;
+        }
+
+        return false;
+    }
 
     private HistoryReplay NewReplay(LedgerMemory<SubscriberState>? known, bool skipsSpareStates, long usesGapStatesBefore, HistoryMoment moment = default) =>
         new(packs, history, newborn, moment)
@@ -96,3 +115,8 @@ internal sealed class CatchUpReplays(PackReader packs, VaultHistory history, Sub
         return true;
     }
 }
+
+/// <summary>The finished replay that a recovery writes.</summary>
+/// <param name="Replay">The replay.</param>
+/// <param name="OmitsItems">Whether it replaces a head, and lacks items that the vault's entries would have given that head.</param>
+internal sealed record ChosenReplay(HistoryReplay Replay, bool OmitsItems);

@@ -119,6 +119,9 @@ internal sealed record CatchUpResult(CatchUpEffect Effect)
     /// <summary>The entries that the vault once had, and that no survivor has now.</summary>
     public IReadOnlyList<LostEntries> Lost { get; init; } = [];
 
+    /// <summary>Whether the ledger lacks items that an earlier restore could not read, and that the vault has again.</summary>
+    public bool OmitsItems { get; init; }
+
     /// <summary>The sequence of the newest entry in the vault; 0 if it has none.</summary>
     public long VaultSequence { get; init; }
 

@@ -47,6 +47,8 @@ internal sealed class CatchUpReport(TextWriter console)
                 break;
         }
 
+        if (result.OmitsItems)
+            Tell($"{id} lacks items that an earlier restore could not read from the vault. Restore them later: pim vault restore {id} --only-missing");
         if (result.Lost.Count > 0)
             Tell($"{id} is missing changes {string.Join(", ", result.Lost)}.");
         if (result.Missing is not { } missing)

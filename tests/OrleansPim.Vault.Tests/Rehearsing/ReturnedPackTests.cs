@@ -1,8 +1,11 @@
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Grains.Accounts;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Grains.State;
 using OrleansPim.Tests.Vault.Restoring;
 using OrleansPim.Vault.History;
 using OrleansPim.Vault.Intake;
@@ -118,6 +121,7 @@ public sealed class ReturnedPackTests : IDisposable
         var result = await CatchUpAsync(recovered);
 
         Assert.Equal(CatchUpEffect.Continued, result.Effect);
+        Assert.True(result.OmitsItems);
         Assert.Equal(["eve", "joe"], NamesOf(await recovered.ReadAsync()));
         Assert.Empty(await FindDifferencesAsync(recovered));
         await RestoreAsync(recovered, moment: default, onlyMissing: true);
@@ -125,6 +129,27 @@ public sealed class ReturnedPackTests : IDisposable
         var again = new VaultedSubscriber(new SimulatedCluster(3, seed: 72), _vault.Store);
         await CatchUpAsync(again);
         Assert.Equal(["bob", "eve", "joe"], NamesOf(await again.ReadAsync()));
+    });
+
+    [Theory, InlineData("restore", "bob eve"), InlineData("upload", "eve robert"), InlineData("deletion", "")]
+    public Task Recovery_reports_no_omission_if_a_restore_would_add_nothing(string action, string names) => GrainScheduler.RunAsync(async () =>
+    {
+        var restored = await RestoreWithoutPackAsync(isBackedUpBeforeReturn: true);
+        var world = restored.World;
+        await (action switch
+        {
+            "restore" => RestoreAsync(restored, moment: default, onlyMissing: true),
+            "upload" => world.Cluster.DriveAsync(world.ChangeAsync(StateWorld.NewContact("robert", uid: "uid-bob"))),
+            _ => world.Cluster.DriveAsync(new AccountRemoval(world.Ledger, world.Changes, world.HistoryRestore).DeleteAsync(Caller.Service, Stop)),
+        });
+        await restored.KeepAsync();
+        var recovered = new VaultedSubscriber(_ann.World.Cluster, _vault.Store);
+
+        var result = await CatchUpAsync(recovered);
+
+        Assert.Equal(CatchUpEffect.Continued, result.Effect);
+        Assert.False(result.OmitsItems);
+        Assert.Equal(names, string.Join(' ', NamesOf(await recovered.ReadAsync())));
     });
 
     /// <summary>The old regions end with the lost pack's entries, or with the vault's last entry before the restore.</summary>
@@ -149,6 +174,7 @@ public sealed class ReturnedPackTests : IDisposable
 
             Assert.Equal(["eve", "joe"], NamesOf(await restored.ReadAsync()));
             Assert.Equal(CatchUpEffect.Continued, result.Effect);
+            Assert.False(result.OmitsItems);
             Assert.Equal(["bob", "eve", "joe"], NamesOf(await recovered.ReadAsync()));
         });
 

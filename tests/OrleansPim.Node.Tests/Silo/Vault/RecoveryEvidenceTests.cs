@@ -1,11 +1,13 @@
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Stores.Sqlite;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Silo.Hosting.Doctor;
+using OrleansPim.Vault.Packs;
 
 namespace OrleansPim.Tests.Silo.Vault;
 
@@ -37,6 +39,38 @@ public sealed class RecoveryEvidenceTests : IAsyncDisposable
 
         Assert.Contains("ann has lost its head", begun.Output, StringComparison.Ordinal);
         Assert.Equal(200, (await Connect().GetAsync($"{_phone.Contacts}100.vcf")).Code);
+    }
+
+    [Fact]
+    public async Task Recovery_of_regions_from_before_an_incomplete_restore_prints_the_command_that_returns_their_items()
+    {
+        const string command = "pim vault restore ann --only-missing";
+        await BeginAsync();
+        await _site.StopAsync();
+        var pack = await BackUpContactAsync();
+        await BackUpContactAsync();
+        var oldRegions = Disaster.Names.Select(_site.RegionPath).ToDictionary(folder => folder, Copy);
+        var aside = Path.Combine(_site.Folder, "pack");
+        File.Move(pack, aside);
+        LoseRegions("alpha", "beta", "gamma");
+        Assert.Contains("ann is missing changes", (await _site.RunAsync("pim vault restore --all")).Output, StringComparison.Ordinal);
+        await BackUpContactAsync();
+        File.Move(aside, pack);
+        foreach (var (folder, copy) in oldRegions)
+            PutBack(copy, folder);
+
+        var begun = await _site.RunAsync(Begin);
+
+        Assert.Contains($"Restore them later: {command}", begun.Output, StringComparison.Ordinal);
+        Assert.Equal((int)NodeExitCode.Incomplete, begun.ExitCode);
+        await _site.StartAsync();
+        await _site.AwaitAllVotesAsync();
+        (await _site.RunAsync("pim recover --all --pause-listings")).Succeeded();
+        Assert.Equal(200, (await Connect().GetAsync($"{_phone.Contacts}1.vcf")).Code);
+        Assert.NotEqual(200, (await Connect().GetAsync($"{_phone.Contacts}2.vcf")).Code);
+        (await _site.RunAsync(command)).Succeeded();
+        for (var contact = 1; contact <= _contacts; contact++)
+            Assert.Equal(200, (await Connect().GetAsync($"{_phone.Contacts}{contact}.vcf")).Code);
     }
 
     [Fact]
@@ -184,6 +218,17 @@ public sealed class RecoveryEvidenceTests : IAsyncDisposable
             var uid = $"{++_contacts}";
             (await Connect().PutCardAsync($"{uid}.vcf", Samples.Card(uid))).EnsureSuccess();
         }
+    }
+
+    // Leaves the node stopped, and returns the path of the pack with the contact.
+    private async Task<string> BackUpContactAsync()
+    {
+        await _site.StartAsync();
+        await AddContactsAsync(1);
+        await _site.RunAsync("pim vault run");
+        var packs = Directory.GetFiles(Path.Combine(_site.Vault, PackName.Folder), "*", SearchOption.AllDirectories);
+        await _site.StopAsync();
+        return packs.Order(StringComparer.Ordinal).Last();
     }
 
     // Leaves the node stopped.
