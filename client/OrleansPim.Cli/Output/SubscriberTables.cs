@@ -75,8 +75,9 @@ internal static class SubscriberTables
         var isNothing = report.Sequence == report.Before || report is { Repeated: true, Restored: 0, Removed: 0 };
         if (report.Repeated && !isNothing)
             printer.Line($"An identical restore has just completed, so nothing was changed. To repeat it, {howToRepeat}. The earlier result:");
+        var nothing = report.LeftOut is null ? "Restored 0 items and removed 0: no change was needed." : "Restored 0 items and removed 0.";
         printer.Line(isNothing
-            ? "Restored 0 items and removed 0: no change was needed."
+            ? nothing
             : string.Create(
                 CultureInfo.InvariantCulture,
                 $"Restored {report.Restored:N0} {(report.Restored == 1 ? "item" : "items")} and removed {report.Removed:N0} "

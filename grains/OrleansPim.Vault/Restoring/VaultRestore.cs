@@ -6,6 +6,7 @@ using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger.Salvage;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Vault.Forks;
 using OrleansPim.Vault.History;
@@ -43,9 +44,10 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         var forks = await ForkSearch.RunAsync(_packs, history, cancellationToken);
         if (request.OnlyMissing)
             forks = await VaultFork.ExceptLiveAsync(subscriber.Settings, history.Subscriber, forks, cancellationToken);
-        var (to, result) = await RestoreAsync(history, request, cancellationToken);
-        var leftOut = VaultFork.Describe(history.Subscriber, forks) is { } changes ? $"This restore leaves out {changes}." : null;
-        return new VaultRestoreOutcome(to, result, leftOut);
+        var outcome = await RestoreAsync(history, request, cancellationToken);
+        if (VaultFork.Describe(history.Subscriber, forks) is not { } changes)
+            return outcome;
+        return outcome with { LeftOut = $"This restore leaves out {changes}. {outcome.LeftOut}".TrimEnd() };
     }
 
     /// <summary>Restores a state of the valid history.</summary>
@@ -58,23 +60,47 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
     /// <exception cref="InvalidException">The vault has no backup of the subscriber, or no complete state at the restore point.</exception>
     /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
     /// <exception cref="VaultUnavailableException">The vault cannot be read.</exception>
-    public Task<(long To, RestoreResult Result)> RunAsync(
-        VaultHistory history, HistoryMoment moment, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken) =>
-        RestoreAsync(history, new VaultRestoreRequest(moment, onlyMissing, isDryRun, FromFork: false), cancellationToken);
-
-    private async Task<(long To, RestoreResult Result)> RestoreAsync(VaultHistory history, VaultRestoreRequest request, CancellationToken cancellationToken)
+    public async Task<(long To, RestoreResult Result)> RunAsync(
+        VaultHistory history, HistoryMoment moment, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken)
     {
-        var (moment, onlyMissing, isDryRun, _) = request;
+        var outcome = await RestoreAsync(history, new VaultRestoreRequest(moment, onlyMissing, isDryRun, FromFork: false), cancellationToken);
+        return (outcome.To, outcome.Result);
+    }
+
+    // The state at the end of a gap lacks the gap's items, and so does every later one. Only a replay of the gap's entries has them.
+    private static string? DescribeGaps(SubscriberState past, long replayedAfter)
+    {
+        var gaps = past.Stored.FormerLives
+            .Where(former => former.LastSurviving > 0 && former.LastSurviving <= replayedAfter)
+            .Select(former => new LostEntries(former.Sequence + 1, former.LastSurviving))
+            .ToList();
+        if (gaps.Count == 0)
+            return null;
+        return $"The vault lacks some of the changes {string.Join(", ", gaps)}, so items may still be missing. "
+            + "Put back the packs that pim vault status names, and repeat this restore before you resume paused listings.";
+    }
+
+    private async Task<VaultRestoreOutcome> RestoreAsync(VaultHistory history, VaultRestoreRequest request, CancellationToken cancellationToken)
+    {
         if (!history.HasData)
             throw new InvalidException(InvalidReason.UnknownSubscriber, $"The vault {vault.Place} has no backup of the subscriber.");
-        var past = await FindAsync(history, moment, onlyMissing, cancellationToken);
+        var (past, replayedAfter) = await FindAsync(history, request.Moment, request.OnlyMissing, cancellationToken);
+        var result = await RestoreAsync(history, past, request, cancellationToken);
+        var gaps = request.OnlyMissing ? DescribeGaps(past, replayedAfter) : null;
+        return new VaultRestoreOutcome(past.Sequence, result, gaps);
+    }
+
+    private async Task<RestoreResult> RestoreAsync(
+        VaultHistory history, SubscriberState past, VaultRestoreRequest request, CancellationToken cancellationToken)
+    {
+        var (_, onlyMissing, isDryRun, _) = request;
         if (!isDryRun)
             await RepairAsync(history, cancellationToken);
         var ledger = await subscriber.OpenFreshEvenIfDeletedAsync(Caller.Service, ReadConsistency.Linearizable, cancellationToken);
 
         // The ledger of a deleted account can be repaired, but its items return only when the account's deletion is undone.
         if (past.IsDeleted && ledger.Committed is { IsDeleted: true, Sequence: var sequence })
-            return (past.Sequence, new RestoreResult(sequence, sequence, Restored: 0, Removed: 0));
+            return new RestoreResult(sequence, sequence, Restored: 0, Removed: 0);
         HistoryRestore.RefuseDeleted(past);
         var state = SubscriberLedger.StateOf(Caller.Service, ledger);
         var scope = new RestoreScope(null, Overwrites: !onlyMissing, Removes: !onlyMissing)
@@ -84,7 +110,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
             PausesForPhotos = true,
         };
         if (isDryRun)
-            return (past.Sequence, await RestoreDryRun.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken));
+            return await RestoreDryRun.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
 
         var condemnationsSeen = ledger.Condemnations;
         var chunks = new ContentChunks(subscriber.Blobs);
@@ -93,7 +119,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         var restoration = new HistoryRestore(subscriber, new SubscriberChanges(subscriber), chunks);
         scope = await restoration.LeaveOutExpiredAsync(state, past, scope, condemnationsSeen, cancellationToken);
         var identity = RestoreIdentity.OfWords(request.KeepsNewerPhotos ? "vault, keeping photos" : "vault", past.Sequence, onlyMissing);
-        return (past.Sequence, await restoration.BringBackAsync(Caller.Service, ledger, past, scope, condemnationsSeen, identity, cancellationToken));
+        return await restoration.BringBackAsync(Caller.Service, ledger, past, scope, condemnationsSeen, identity, cancellationToken);
     }
 
     private async Task<HistoryReplay> ReplayAsync(
@@ -114,7 +140,8 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
     }
 
     // A gap state lacks the gap's items. If the pack was put back, the entries have them, and are right for the moment before that restore.
-    private async Task<SubscriberState> FindAsync(VaultHistory history, HistoryMoment moment, bool onlyMissing, CancellationToken cancellationToken)
+    private async Task<(SubscriberState Past, long ReplayedAfter)> FindAsync(
+        VaultHistory history, HistoryMoment moment, bool onlyMissing, CancellationToken cancellationToken)
     {
         (history, moment) = await RestorePoint.FindAsync(_packs, history, moment, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
         var isAtSpareState = history.Others.Any(stored => stored.Piece.Kind == PieceKind.State && stored.Piece.Last == moment.Sequence);
@@ -124,7 +151,8 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
             replay = await ReplayAsync(history, moment, skipsSpareStates: false, onlyMissing, cancellationToken);
         if (replay.Past is not { } past)
             throw new InvalidException(InvalidReason.Limit, $"The vault {vault.Place} has no backup of the subscriber from that far back.");
-        return past.Sequence <= replay.LastCommon ? past : throw new InvalidException(
+        var replayedAfter = replay.Beginning?.Chain.Sequence ?? 0;
+        return past.Sequence <= replay.LastCommon ? (past, replayedAfter) : throw new InvalidException(
             InvalidReason.Limit,
             $"The vault is missing the changes {string.Join(", ", replay.Lost)}, so it cannot reconstruct the state after them. "
             + $"Use --to {replay.LastCommon} to restore the last state before them.");

@@ -54,6 +54,28 @@ public sealed class ReturnedPackTests : IDisposable
         Assert.Equal(["bob", "eve"], NamesOf(await restored.ReadAsync()));
     });
 
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Restore_of_missing_items_reports_the_gap_until_the_pack_is_back(bool isDeleted) => GrainScheduler.RunAsync(async () =>
+    {
+        var pack = await BackUpFirstContactAsync();
+        await BackUpSecondContactAsync();
+        var intact = await File.ReadAllBytesAsync(pack, Stop);
+        if (isDeleted)
+            File.Delete(pack);
+        else
+            await DamageAsync(pack);
+        var restored = await RestoreAndBackUpAsync();
+
+        var withoutPack = await RestoreMissingAsync(restored);
+        await File.WriteAllBytesAsync(pack, intact, Stop);
+        var withPack = await RestoreMissingAsync(restored);
+
+        Assert.Equal(0, withoutPack.Result.Restored);
+        Assert.Contains("lacks some of the changes 2 to 3", withoutPack.LeftOut, StringComparison.Ordinal);
+        Assert.Equal(1, withPack.Result.Restored);
+        Assert.Null(withPack.LeftOut);
+    });
+
     /// <summary>An interrupted pruning has left a state at the restore point.</summary>
     [Fact]
     public Task Restore_to_a_later_change_has_what_the_regions_had() => GrainScheduler.RunAsync(async () =>
@@ -334,6 +356,14 @@ public sealed class ReturnedPackTests : IDisposable
         var catchUp = new SubscriberCatchUp(subscriber.World.Ledger.Settings, new PackReader(_vault.Store, await _vault.OpenKeysAsync()));
         var history = await _vault.ReadHistoryAsync();
         return await subscriber.World.Cluster.DriveAsync(catchUp.RunAsync(history, Stop));
+    }
+
+    private async Task<VaultRestoreOutcome> RestoreMissingAsync(VaultedSubscriber subscriber)
+    {
+        var restore = new VaultRestore(subscriber.World.Ledger, _vault.Store);
+        var history = await _vault.ReadHistoryAsync();
+        var request = new VaultRestoreRequest(Moment: default, OnlyMissing: true, IsDryRun: false, FromFork: false);
+        return await subscriber.World.Cluster.DriveAsync(restore.RunAsync(history, request, Stop));
     }
 
     private async Task RestoreAsync(VaultedSubscriber subscriber, HistoryMoment moment, bool onlyMissing)
