@@ -80,7 +80,7 @@ internal static class Adviser
     private static HealthFinding Relay(HealthFinding finding, string url) => finding with
     {
         Sentence = finding.IsAboutVault && !NotReady.Matches(finding) ? finding.Sentence : $"The vault process reports: {finding.Sentence}",
-        Command = finding.Command?.StartsWith(PruningOverdue.Command!, StringComparison.Ordinal) == true
+        Command = finding.Command?.Contains(PruningCommandLine.Plain, StringComparison.Ordinal) == true
             ? finding.Command
             : $"{finding.Command ?? "pim status"} --url {url}",
     };
@@ -176,6 +176,18 @@ internal static class Adviser
                 + $"{Ages.Duration(vault.RehearsedWithin)} so far.");
         if (vault.SinceVerification > (1.1 * vault.VerificationInterval) + (2 * vault.Interval))
             yield return VaultNotVerified.Report($"Some backup files have not been verified for {Ages.Duration(vault.SinceVerification)}.");
+        foreach (var finding in JudgePruning(vault))
+            yield return finding with { Command = finding.Command!.Replace(PruningCommandLine.Plain, vault.PruningCommand, StringComparison.Ordinal) };
+        if (vault.MissingSecrets.Count > 0)
+            yield return VaultLacksKeys.Report(
+                $"The backup vault may lack the current keys, because its process does not have {string.Join(" and ", vault.MissingSecrets)}.");
+        if (vault.RestoreEstimate > vault.RestoreObjective)
+            yield return RestoreTooSlow.Report(
+                $"A full restore would take {Ages.Duration(vault.RestoreEstimate)}; the objective is {Ages.Duration(vault.RestoreObjective)}.");
+    }
+
+    private static IEnumerable<HealthFinding> JudgePruning(BackupFacts vault)
+    {
         if (vault.OverdueErasures > 0)
             yield return VaultErasureOverdue.Report(
                 $"{Count(vault.OverdueErasures, "deleted account is", "deleted accounts are")} not erased: the backup vault still has the keys.");
@@ -183,14 +195,8 @@ internal static class Adviser
             yield return VaultErasureUnfinished.Report(
                 $"Deleted accounts are not erased: the former recovery key {string.Join(" or ", vault.MissingRecoveryKeys)} may still open them, "
                 + "because the last pruning lacked that key.");
-        if (vault.MissingSecrets.Count > 0)
-            yield return VaultLacksKeys.Report(
-                $"The backup vault may lack the current keys, because its process does not have {string.Join(" and ", vault.MissingSecrets)}.");
         if (vault.SincePruning > PruningDeadline)
             yield return PruningOverdue.Report($"No pruning has succeeded for {Ages.Duration(vault.SincePruning)}, so the backup vault erases nothing.");
-        if (vault.RestoreEstimate > vault.RestoreObjective)
-            yield return RestoreTooSlow.Report(
-                $"A full restore would take {Ages.Duration(vault.RestoreEstimate)}; the objective is {Ages.Duration(vault.RestoreObjective)}.");
     }
 
     // The runs that follow damage back up again what the regions have. Once they have succeeded, only older history is at risk.

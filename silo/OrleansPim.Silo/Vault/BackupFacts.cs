@@ -75,6 +75,9 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
     /// <summary>The time since the last successful pruning, or else since the vault was created; zero before the first run.</summary>
     public TimeSpan SincePruning { get; init; }
 
+    /// <inheritdoc cref="PruningCommandLine.Of"/>
+    public string PruningCommand { get; init; } = PruningCommandLine.Plain;
+
     /// <summary>Deleted accounts whose keys are still in the vault after the deadline.</summary>
     public int OverdueErasures { get; init; }
 
@@ -114,6 +117,7 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
             RestoreEstimate = keeper.RestoreEstimate ?? TimeSpan.Zero,
             RestoreObjective = keeper.Options.RestoreObjective,
             SincePruning = now - (state.Pruning?.Since ?? now),
+            PruningCommand = keeper.PruningCommand,
             OverdueErasures = state.Pruning?.OverdueErasures ?? 0,
             HasPruningFailedCheck = state.Pruning is { HasFailedCheck: true },
             MissingRecoveryKeys = state.Pruning?.MissingRecoveryKeys ?? [],

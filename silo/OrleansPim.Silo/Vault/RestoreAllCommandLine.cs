@@ -47,6 +47,9 @@ internal static class RestoreAllCommandLine
     public static string Quote(string path) =>
         path.All(character => char.IsAsciiLetterOrDigit(character) || "/._-+:@".Contains(character, StringComparison.Ordinal)) ? path : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
+    /// <summary>The vault's folder; <see langword="null"/> if the vault is in cloud storage.</summary>
+    public static string? FolderOf(NodeSettings settings) => settings.Vault.IsFolder ? VaultPath.Of(settings.Node, settings.Vault) : null;
+
     private static string? FindPim(string programFolder)
     {
         if (File.Exists(Path.Combine(programFolder, "pim.dll")))
@@ -62,8 +65,6 @@ internal static class RestoreAllCommandLine
 
     // Without pim, the node's own program does the same.
     private static string ProgramIn(string folder) => $"dotnet {Quote(Path.Combine(folder, "OrleansPim.Silo.dll"))}";
-
-    private static string? FolderOf(NodeSettings settings) => settings.Vault.IsFolder ? VaultPath.Of(settings.Node, settings.Vault) : null;
 
     private static string OptionsOf(string? vault, string data) => $"{(vault is null ? string.Empty : $"--vault {Quote(vault)} ")}--data {Quote(data)}";
 

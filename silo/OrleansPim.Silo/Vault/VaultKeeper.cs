@@ -70,6 +70,9 @@ internal sealed partial class VaultKeeper(
     /// <summary>Whether the vault is a folder rather than a container or bucket.</summary>
     public bool IsInFolder => node.Vault.IsFolder;
 
+    /// <inheritdoc cref="PruningCommandLine.Of"/>
+    public string PruningCommand => PruningCommandLine.Of(node);
+
     /// <summary>The time between the starts of two runs.</summary>
     public TimeSpan Interval => node.Vault.Interval;
 

@@ -204,6 +204,27 @@ public sealed class AdviserTests
     }
 
     [Fact]
+    public void Every_pruning_of_a_vault_process_has_its_folder_and_retention()
+    {
+        const string Command = "Pim__Vault__Retention=730.00:00:00 pim vault prune --vault /backup";
+        var facts = new BackupFacts(TimeSpan.Zero, TimeSpan.FromMinutes(5), Forked: 0, Error: null)
+        {
+            OverdueErasures = 1,
+            MissingRecoveryKeys = ["01"],
+            SincePruning = TimeSpan.FromDays(40),
+            PruningCommand = Command,
+        };
+        var answer = new VaultAnswer(new VaultContactReport("http://vault/", null, 0, 300, Silence: null))
+        {
+            Findings = Adviser.Judge(StatusViews.All["vault"] with { Vault = facts }),
+        };
+
+        var findings = Adviser.Judge(StatusViews.Healthy with { VaultElsewhere = answer });
+
+        Assert.Equal([Command, $"{Command} --recovery-key FILE", Command], findings.Select(finding => finding.Command));
+    }
+
+    [Fact]
     public void Garbage_collection_whose_progress_stays_unreadable_is_overdue()
     {
         var unread = StatusViews.Healthy with { Collection = null };
