@@ -55,6 +55,18 @@ internal static class ListingPauses
             throw UnavailableException.OfPausedListing();
     }
 
+    /// <summary>Checks a page for changes from before the newest loss. A lost entry may have undone such a change, or replaced its item.</summary>
+    /// <exception cref="UnavailableException">The page has one, and the collection's listings are paused for the caller.</exception>
+    public static void CheckOlderChanges(CallContext call, SubscriberState state, CollectionId collection, SyncPage page)
+    {
+        if (FormerEpochs.FindNewestLoss(state) is not { } loss)
+            return;
+        var hasItem = page.Changes.Any(change => change.Sequence <= loss && MayReplaceCopy(collection, change));
+        var removesFolder = page.Folders?.Any(change => change.Sequence <= loss && change.Info is null) == true;
+        if (hasItem || removesFolder)
+            CheckListing(call, state, collection);
+    }
+
     /// <summary>Checks a sync that has a token, and gets all items again. They would replace the device's lost versions.</summary>
     /// <exception cref="UnavailableException">Any listing is paused for the caller. Such a token is a sign of a gap, so a partial pause counts too.</exception>
     public static void CheckResend(CallContext call, SubscriberState state)
@@ -87,6 +99,10 @@ internal static class ListingPauses
         record.ListingPause = null;
         return Decision<bool>.Commit(AccountRecord.ToEntry(record, RequestKind.Access), _ => true) with { NeedsOwner = true };
     }
+
+    // A phone may upload a contact and edit it before its next sync. A photo app uploads each photo once, so a new photo replaces nothing.
+    private static bool MayReplaceCopy(CollectionId collection, ItemChange change) =>
+        collection.Kind != CollectionKind.Photos || change.Info is not { } photo || photo.ModifiedAt != photo.CreatedAt;
 
     // A person's browser, an import and the service's own work keep no copy that a listing could delete.
     private static bool IsDevice(CallContext call) => call is { Credential: not null, IsForPerson: false };

@@ -121,6 +121,8 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
         // An app deletes its copy of a collection that is missing.
         if (page is null)
             ListingPauses.CheckListing(caller.Context, state, request.Collection);
+        else
+            ListingPauses.CheckOlderChanges(caller.Context, state, request.Collection, page);
         subscriber.Checks.ThrowIf("A sync response", ReadCheck.FindFault(state, request, page));
         return page;
     }

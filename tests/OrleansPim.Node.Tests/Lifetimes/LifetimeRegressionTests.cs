@@ -184,6 +184,40 @@ public sealed class LifetimeRegressionTests
         recover Syncing
         """);
 
+    /// <summary>Lifetime 107031: the vault has a deletion or an edit, and only the lost regions had its undo.</summary>
+    [Theory]
+    [InlineData("wipe bob Listing\nbackup\nundelete bob")]
+    [InlineData("sync bob Listing\ndelete bob Listing 0\nbackup\nrestore bob History 2")]
+    [InlineData("sync bob Listing\nedit bob Listing 0\nbackup\nrestore bob History 2")]
+    public Task A_phone_keeps_the_items_of_a_lost_undo(string steps) => RunAsync($"""
+        node
+        join bob Token Listing
+        backup
+        snapshot
+        add bob Token 3
+        {steps}
+        regions Old Lost Lost
+        recover Syncing
+        """);
+
+    /// <summary>Lifetime 107009: the operator's shell does not have the vault's location.</summary>
+    [Fact]
+    public Task The_printed_pruning_finds_the_vault() => RunAsync("""
+        node
+        join ann Token
+        leave 0
+        backup
+        days 40
+        backup
+        gc
+        days 40
+        backup
+        gc
+        days 40
+        backup
+        gc
+        """);
+
     private static async Task RunAsync(string script)
     {
         if (await Lifetime.RunAsync(Script.Parse(script)) is { } failure)

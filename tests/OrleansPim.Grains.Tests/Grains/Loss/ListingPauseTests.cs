@@ -1,4 +1,5 @@
 using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
@@ -105,6 +106,134 @@ public sealed class ListingPauseTests
         var lost = ahead with { Collection = new CollectionId(CollectionKind.Calendar, "lost") };
         Assert.True((await Assert.ThrowsAsync<UnavailableException>(() => _ann.CallAsPhone().SyncAsync(lost, Stop))).IsListingPaused);
     });
+
+    /// <summary>Lifetime 107031: the lost changes may have undone the deletion.</summary>
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Deletion_from_before_the_loss_waits_for_the_confirmation(bool isPhoto) => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        await _ann.PutPhotoAsync("bob", "photo");
+        var collection = isPhoto ? CollectionId.Photos : CollectionId.Contacts;
+        var behind = await NewTokenAsync(collection);
+        await DeleteBobAsync(collection);
+        var current = await NewTokenAsync(collection);
+        var pause = await LoseAsync();
+
+        var refusal = await Record.ExceptionAsync(() => SyncAsPhoneAsync(behind));
+        var withoutDeletion = await SyncAsPhoneAsync(current);
+        await _ann.NewGrain().ResumeListingsAsync(pause.Since, DeviceId.Administration, Stop);
+        var confirmed = await SyncAsPhoneAsync(behind);
+
+        Assert.True(refusal is UnavailableException { IsListingPaused: true });
+        Assert.Empty(withoutDeletion.Changes);
+        Assert.Null(Assert.Single(confirmed.Changes).Info);
+    });
+
+    /// <summary>The phone may have edited the contact after its upload, in a lost change.</summary>
+    [Theory, InlineData("bob"), InlineData("eve")]
+    public Task Edited_or_new_contact_from_before_the_loss_waits_too(string name) => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        var behind = await NewTokenAsync(CollectionId.Contacts);
+        await _ann.NewGrain().ChangeAsync(_ann.NewChange(StateWorld.NewContact(name, body: "BEGIN:VCARD\nNOTE:new")), Stop);
+        await LoseAsync();
+
+        var refusal = await Record.ExceptionAsync(() => SyncAsPhoneAsync(behind));
+
+        Assert.True(refusal is UnavailableException { IsListingPaused: true });
+    });
+
+    [Fact]
+    public Task New_photo_from_before_the_loss_is_reported_and_a_replaced_one_on_the_next_page_waits() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        await _ann.PutPhotoAsync("old.jpg", "first");
+        var behind = await NewTokenAsync(CollectionId.Photos);
+        _ann.Advance(TimeSpan.FromSeconds(1));
+        await _ann.PutPhotoAsync("new.jpg", "new");
+        await _ann.PutPhotoAsync("old.jpg", "second");
+        await LoseAsync();
+
+        var first = await SyncAsPhoneAsync(behind with { Limit = 1 });
+        var next = behind with { Epoch = first.Epoch, Since = first.Sequence, AtLeast = first.LedgerSequence };
+        var refusal = await Record.ExceptionAsync(() => SyncAsPhoneAsync(next));
+
+        Assert.Equal("new.jpg", Assert.Single(first.Changes).Name.Value);
+        Assert.True(refusal is UnavailableException { IsListingPaused: true });
+    });
+
+    [Fact]
+    public Task Removal_of_a_folder_from_before_the_loss_waits_too() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        var trip = CollectionId.Photos with { Name = "trip" };
+        await _ann.NewGrain().ChangeAsync(_ann.NewChange(new CreateCollection { Collection = trip }), Stop);
+        var behind = await NewTokenAsync(CollectionId.Photos);
+        await _ann.NewGrain().ChangeAsync(_ann.NewChange(new DeleteCollection { Collection = trip }), Stop);
+        await LoseAsync();
+
+        var refusal = await Record.ExceptionAsync(() => SyncAsPhoneAsync(behind));
+
+        Assert.True(refusal is UnavailableException { IsListingPaused: true });
+    });
+
+    [Fact]
+    public Task Phone_syncs_again_once_the_deleted_item_is_back() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        var behind = await NewTokenAsync(CollectionId.Contacts);
+        await DeleteBobAsync(CollectionId.Contacts);
+        await LoseAsync();
+        await _ann.NewGrain().RestoreAsync(new RestoreRequest { Sequence = behind.Since }, Stop);
+
+        var page = await SyncAsPhoneAsync(behind);
+
+        Assert.NotNull(Assert.Single(page.Changes).Info);
+    });
+
+    [Fact]
+    public Task Deletion_after_the_loss_is_reported() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        var behind = await NewTokenAsync(CollectionId.Contacts);
+        await LoseAsync();
+        await DeleteBobAsync(CollectionId.Contacts);
+
+        var page = await SyncAsPhoneAsync(behind);
+
+        Assert.Null(Assert.Single(page.Changes).Info);
+    });
+
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Deletion_from_before_a_possible_gap_waits_if_the_operator_chooses(bool pausesItems) => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        var behind = await NewTokenAsync(CollectionId.Contacts);
+        await DeleteBobAsync(CollectionId.Contacts);
+        _ann.BeginRecovery();
+        var grain = _ann.NewGrain();
+        await (pausesItems ? grain.ReleaseAndPauseAsync(Stop) : grain.ReleaseAsync(Stop));
+
+        var refusal = await Record.ExceptionAsync(() => SyncAsPhoneAsync(behind));
+
+        Assert.Equal(pausesItems, refusal is not null);
+        Assert.True(refusal is null or UnavailableException { IsListingPaused: true });
+    });
+
+    private async Task<SyncRequest> NewTokenAsync(CollectionId collection)
+    {
+        var info = await _ann.ReadInfoAsync();
+        return new SyncRequest { Collection = collection, Since = info.Sequence, Epoch = info.Epoch };
+    }
+
+    private async Task DeleteBobAsync(CollectionId collection)
+    {
+        var deletion = new DeleteItem { Collection = collection, Name = new ItemName("bob") };
+        var result = await _ann.NewGrain().ChangeAsync(_ann.NewChange(deletion), Stop);
+        Assert.True(result.IsCommitted);
+    }
+
+    private async Task<SyncPage> SyncAsPhoneAsync(SyncRequest request) => (await _ann.CallAsPhone().SyncAsync(request, Stop))!;
 
     private async Task<ListingPause> LoseAsync()
     {
