@@ -14,7 +14,7 @@ internal static class RecoverCommand
     public static Option<bool> NewPauseListings() => new("--pause-listings")
     {
         Description = "Pause the listings of contacts and calendars in each account that may lack changes, until its owner confirms that the devices' "
-            + "data is saved. Without this, only photos and accounts with a known gap pause.",
+            + "data is saved. A device whose sync token is behind waits too. Without this, only photos and accounts with a known gap pause.",
     };
 
     public static Command Create(CommandContext context)

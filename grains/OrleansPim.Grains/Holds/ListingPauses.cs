@@ -61,9 +61,9 @@ internal static class ListingPauses
     {
         if (FormerEpochs.FindNewestLoss(state) is not { } loss)
             return;
-        var hasItem = page.Changes.Any(change => change.Sequence <= loss && MayReplaceCopy(collection, change));
-        var removesFolder = page.Folders?.Any(change => change.Sequence <= loss && change.Info is null) == true;
-        if (hasItem || removesFolder)
+        var hasItem = page.Changes.Any(change => change.Sequence <= loss);
+        var hasFolder = page.Folders?.Any(change => change.Sequence <= loss) == true;
+        if (hasItem || hasFolder)
             CheckListing(call, state, collection);
     }
 
@@ -99,10 +99,6 @@ internal static class ListingPauses
         record.ListingPause = null;
         return Decision<bool>.Commit(AccountRecord.ToEntry(record, RequestKind.Access), _ => true) with { NeedsOwner = true };
     }
-
-    // A phone may upload a contact and edit it before its next sync. A photo app uploads each photo once, so a new photo replaces nothing.
-    private static bool MayReplaceCopy(CollectionId collection, ItemChange change) =>
-        collection.Kind != CollectionKind.Photos || change.Info is not { } photo || photo.ModifiedAt != photo.CreatedAt;
 
     // A person's browser, an import and the service's own work keep no copy that a listing could delete.
     private static bool IsDevice(CallContext call) => call is { Credential: not null, IsForPerson: false };

@@ -75,7 +75,11 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
 
         if (request is { Epoch: null, Since: 0 })
             ListingPauses.CheckListing(caller.Context, state, request.Collection);
-        var page = Check(caller, state, request, StateReads.Sync(state, FormerEpochs.Translate(state, request)));
+        var translated = FormerEpochs.Translate(state, request);
+        var isResync = Resyncs.OwedThrough(state, translated) > 0;
+        if (isResync && FormerEpochs.FindNewestLoss(state) is not null)
+            ListingPauses.CheckResend(caller.Context, state);
+        var page = Check(caller, state, request, StateReads.Sync(state, translated));
 
         // A refusal would make the device delete the items that are not listed, and it may have the last copy of a lost one.
         return page is { Token: SyncTokenState.TooOld } && request.Epoch is { } abandoned && FormerEpochs.LastCommon(state, abandoned) is { } last

@@ -30,7 +30,7 @@ internal static class PruningText
     public static string DescribeUnfinishedErasure(IReadOnlyList<string> recoveryKeys) =>
         $"The erasure of deleted accounts is UNFINISHED: the former recovery key {string.Join(" or ", recoveryKeys)} may still open them, "
         + "because the pruning lacks that key and so kept the key files that it locks. Write the newest key and the former ones into FILE, "
-        + $"one on each line, and run:{Environment.NewLine}  pim vault prune --recovery-key FILE";
+        + "one on each line, and repeat pim vault prune with the same settings and --recovery-key FILE.";
 
     /// <summary>Describes what a pruning deleted before it failed; empty if it deleted no pack, key file or secret.</summary>
     public static string DescribeInterrupted(PruningResult result) => string.Join(' ', ((string?[])

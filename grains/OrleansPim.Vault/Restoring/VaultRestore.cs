@@ -67,27 +67,29 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         return (outcome.To, outcome.Result);
     }
 
-    // The state at the end of a gap lacks the gap's items, and so does every later one. Only a replay of the gap's entries has them.
-    private static string? DescribeGaps(SubscriberState past, long replayedAfter)
+    // Finds the gaps of earlier restores whose items the replay lacks: it began with the gap's state, or the gap's entries are still unreadable.
+    private static List<LostEntries> FindOpenGaps(SubscriberState past, long? beginning, IReadOnlyList<LostEntries> unreadable)
     {
         var gaps = past.Stored.FormerLives
-            .Where(former => former.LastSurviving > 0 && former.LastSurviving <= replayedAfter)
-            .Select(former => new LostEntries(former.Sequence + 1, former.LastSurviving))
-            .ToList();
-        if (gaps.Count == 0)
-            return null;
-        return $"The vault lacks some of the changes {string.Join(", ", gaps)}, so items may still be missing. "
-            + "Put back the packs that pim vault status names, and repeat this restore before you resume paused listings.";
+            .Where(former => former.LastSurviving > 0)
+            .Select(former => new LostEntries(former.Sequence + 1, former.LastSurviving));
+        return [.. gaps.Where(gap => gap.Last == beginning || IsUnreadable(gap))];
+
+        bool IsUnreadable(LostEntries gap) => unreadable.Any(lost => lost.First <= gap.Last && lost.Last >= gap.First);
     }
+
+    private static string DescribeGaps(IEnumerable<LostEntries> gaps) =>
+        $"This restore could not use some of the changes {string.Join(", ", gaps)}, so items may still be missing. "
+        + "Put back all packs that pim vault status names, and repeat it before you resume paused listings.";
 
     private async Task<VaultRestoreOutcome> RestoreAsync(VaultHistory history, VaultRestoreRequest request, CancellationToken cancellationToken)
     {
         if (!history.HasData)
             throw new InvalidException(InvalidReason.UnknownSubscriber, $"The vault {vault.Place} has no backup of the subscriber.");
-        var (past, replayedAfter) = await FindAsync(history, request.Moment, request.OnlyMissing, cancellationToken);
+        var (past, gaps) = await FindAsync(history, request.Moment, request.OnlyMissing, cancellationToken);
         var result = await RestoreAsync(history, past, request, cancellationToken);
-        var gaps = request.OnlyMissing ? DescribeGaps(past, replayedAfter) : null;
-        return new VaultRestoreOutcome(past.Sequence, result, gaps);
+        var leftOut = request.OnlyMissing && gaps.Count > 0 ? DescribeGaps(gaps) : null;
+        return new VaultRestoreOutcome(past.Sequence, result, leftOut);
     }
 
     private async Task<RestoreResult> RestoreAsync(
@@ -140,19 +142,20 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
     }
 
     // A gap state lacks the gap's items. If the pack was put back, the entries have them, and are right for the moment before that restore.
-    private async Task<(SubscriberState Past, long ReplayedAfter)> FindAsync(
+    private async Task<(SubscriberState Past, List<LostEntries> OpenGaps)> FindAsync(
         VaultHistory history, HistoryMoment moment, bool onlyMissing, CancellationToken cancellationToken)
     {
         (history, moment) = await RestorePoint.FindAsync(_packs, history, moment, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
         var isAtSpareState = history.Others.Any(stored => stored.Piece.Kind == PieceKind.State && stored.Piece.Last == moment.Sequence);
         var prefersEntries = onlyMissing || isAtSpareState;
         var replay = await ReplayAsync(history, moment, prefersEntries, onlyMissing, cancellationToken);
+        var unreadable = replay.Lost;
         if (prefersEntries && (replay.Past is null || replay.Lost.Count > 0))
             replay = await ReplayAsync(history, moment, skipsSpareStates: false, onlyMissing, cancellationToken);
         if (replay.Past is not { } past)
             throw new InvalidException(InvalidReason.Limit, $"The vault {vault.Place} has no backup of the subscriber from that far back.");
-        var replayedAfter = replay.Beginning?.Chain.Sequence ?? 0;
-        return past.Sequence <= replay.LastCommon ? (past, replayedAfter) : throw new InvalidException(
+        var gaps = FindOpenGaps(past, replay.Beginning?.Chain.Sequence, unreadable);
+        return past.Sequence <= replay.LastCommon ? (past, gaps) : throw new InvalidException(
             InvalidReason.Limit,
             $"The vault is missing the changes {string.Join(", ", replay.Lost)}, so it cannot reconstruct the state after them. "
             + $"Use --to {replay.LastCommon} to restore the last state before them.");

@@ -69,7 +69,7 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
                     ? "Wait, or resume with `pim vault restore --all` if it was interrupted. `pim status` shows the progress."
                     : "Restore newer copies of the regions if any exist. Unless `pim recover begin` has run with --data, the vault may have more than the "
                     + "regions: `pim doctor` prints that command. Then `pim recover ID...` lifts the hold for the given subscribers, and "
-                    + "`pim recover --all` for all. Add --pause-listings to protect devices without sync tokens.")
+                    + "`pim recover --all` for all. Add --pause-listings to protect the devices' copies.")
             {
                 Restoring = ProgressOf(regions.Recoveries, time.GetUtcNow()),
                 Declared = recovery.Cause == RecoveryCause.Declared,

@@ -71,9 +71,27 @@ public sealed class ReturnedPackTests : IDisposable
         var withPack = await RestoreMissingAsync(restored);
 
         Assert.Equal(0, withoutPack.Result.Restored);
-        Assert.Contains("lacks some of the changes 2 to 3", withoutPack.LeftOut, StringComparison.Ordinal);
+        Assert.Contains("could not use some of the changes 2 to 3", withoutPack.LeftOut, StringComparison.Ordinal);
         Assert.Equal(1, withPack.Result.Restored);
         Assert.Null(withPack.LeftOut);
+    });
+
+    [Fact]
+    public Task Restore_of_missing_items_reports_no_gap_that_was_pruned() => GrainScheduler.RunAsync(async () =>
+    {
+        var restored = await RestoreWithoutPackAsync(isBackedUpBeforeReturn: false);
+        await RestoreMissingAsync(restored);
+        await restored.KeepAsync();
+        var time = restored.World.Cluster.Time;
+        time.Advance(TimeSpan.FromDays(400));
+        await restored.ChangeAsync("joe");
+        await restored.KeepAsync();
+        var pruning = await new VaultPruner(_vault.Store, time, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, Stop);
+
+        var outcome = await RestoreMissingAsync(restored);
+
+        Assert.NotEqual(0, pruning.Packs);
+        Assert.Null(outcome.LeftOut);
     });
 
     /// <summary>An interrupted pruning has left a state at the restore point.</summary>

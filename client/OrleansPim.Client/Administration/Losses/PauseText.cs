@@ -6,7 +6,7 @@ namespace OrleansPim.Client.Administration;
 internal static class PauseText
 {
     /// <summary>Follows an accepted loss.</summary>
-    public const string AfterLoss = $"After a loss, listings are paused, so that devices without sync tokens delete nothing. {Remedy}";
+    public const string AfterLoss = $"After a loss, listings are paused, so that devices delete nothing. {Remedy}";
 
     /// <summary>Follows a forced recovery or a full restore, which cannot name the accounts that no survivor has.</summary>
     public const string NewerAccounts =
@@ -22,7 +22,7 @@ internal static class PauseText
     /// <param name="subscribers">The number of subscribers who continue in a new epoch.</param>
     /// <param name="pausesListings">Whether the command had <c>--pause-listings</c>.</param>
     public static string OfRecovery(long subscribers, bool pausesListings) => pausesListings
-        ? $"Accounts whose listings are paused, so that devices without sync tokens delete nothing: {Count(subscribers)}. {Remedy}"
+        ? $"Accounts whose listings are paused, so that devices delete nothing: {Count(subscribers)}. {Remedy}"
         : "Without --pause-listings, a client that compares listings, such as vdirsyncer, deletes any contacts and events that were lost unnoticed. "
             + $"Listings are paused only for photos, and for accounts that are known to lack changes. {Remedy}";
 

@@ -8,7 +8,7 @@ internal static class LossTexts
         + "(on Azure, az storage container restore): a region that returns loses less, and cannot be undeleted after these steps.";
 
     public const string Devices =
-        "Devices keep their copies: in each account that may lack changes, listings without a sync token pause until its owner confirms.";
+        "Devices keep their copies: in each account that may lack changes, listings and syncs with an outdated token pause until its owner confirms.";
 
     public const string NameVault =
         "Add the vault's settings (Pim__Vault__...) with a read credential. Only if there never was a vault, set Pim__Vault__Enabled=false.";

@@ -143,23 +143,53 @@ public sealed class ListingPauseTests
         Assert.True(refusal is UnavailableException { IsListingPaused: true });
     });
 
+    /// <summary>The second photo looks like a new one, but it would replace the device's copy of the first.</summary>
     [Fact]
-    public Task New_photo_from_before_the_loss_is_reported_and_a_replaced_one_on_the_next_page_waits() => GrainScheduler.RunAsync(async () =>
+    public Task Photo_under_a_freed_name_from_before_the_loss_waits_too() => GrainScheduler.RunAsync(async () =>
     {
         await _ann.ProvisionAsync();
-        await _ann.PutPhotoAsync("old.jpg", "first");
+        await _ann.PutPhotoAsync("bob", "first");
         var behind = await NewTokenAsync(CollectionId.Photos);
-        _ann.Advance(TimeSpan.FromSeconds(1));
-        await _ann.PutPhotoAsync("new.jpg", "new");
-        await _ann.PutPhotoAsync("old.jpg", "second");
+        await DeleteBobAsync(CollectionId.Photos);
+        await _ann.PutPhotoAsync("bob", "second");
         await LoseAsync();
 
-        var first = await SyncAsPhoneAsync(behind with { Limit = 1 });
-        var next = behind with { Epoch = first.Epoch, Since = first.Sequence, AtLeast = first.LedgerSequence };
-        var refusal = await Record.ExceptionAsync(() => SyncAsPhoneAsync(next));
+        var refusal = await Record.ExceptionAsync(() => SyncAsPhoneAsync(behind));
 
-        Assert.Equal("new.jpg", Assert.Single(first.Changes).Name.Value);
         Assert.True(refusal is UnavailableException { IsListingPaused: true });
+    });
+
+    [Fact]
+    public Task Resync_after_a_loss_waits_even_if_only_photos_are_paused() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        var token = await NewTokenAsync(CollectionId.Contacts);
+        _ann.BeginRecovery();
+        await _ann.NewGrain().ReleaseAsync(Stop);
+        await _ann.NewGrain().ResyncAsync(ResyncTags.Renew, Stop);
+        var pause = (await _ann.ReadInfoAsync()).ListingPause!;
+
+        var refusal = await Record.ExceptionAsync(() => SyncAsPhoneAsync(token));
+        await _ann.NewGrain().ResumeListingsAsync(pause.Since, DeviceId.Administration, Stop);
+        var confirmed = await SyncAsPhoneAsync(token);
+
+        Assert.True(refusal is UnavailableException { IsListingPaused: true });
+        Assert.Equal("bob", Assert.Single(confirmed.Changes).Name.Value);
+    });
+
+    [Fact]
+    public Task Resync_of_contacts_does_not_wait_for_a_restore_that_removed_photos() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        var token = await NewTokenAsync(CollectionId.Contacts);
+        await _ann.PutPhotoAsync("new.jpg", "new");
+        await _ann.NewGrain().RestoreAsync(new RestoreRequest { Sequence = token.Since }, Stop);
+        await _ann.NewGrain().ResyncAsync(ResyncTags.Renew, Stop);
+
+        var page = await SyncAsPhoneAsync(token);
+
+        Assert.Equal(PausedListings.Photos, await FindPausedAsync());
+        Assert.Equal("bob", Assert.Single(page.Changes).Name.Value);
     });
 
     [Fact]
