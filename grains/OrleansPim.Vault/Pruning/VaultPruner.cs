@@ -139,8 +139,10 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
 
         // These fail if a recovery key is missing.
         var keys = new KeyRing(vault);
-        await SheetExpiry.OpenFormerFilesAsync(vault, await VaultSeals.ReadAsync(vault, cancellationToken), cancellationToken);
+        var seals = await VaultSeals.ReadAsync(vault, cancellationToken);
+        await SheetExpiry.OpenFormerFilesAsync(vault, seals, cancellationToken);
         _subscribers = (await keys.ListAsync(cancellationToken)).Count;
+        PruningKey.Check(vault, seals);
         var stepPacks = Limits.StepPacks + (Limits.StepPacksPerSubscriber * _subscribers);
         var (from, erasedKeys) = (DateTimeOffset.MinValue, (List<string>?)null);
         while (true)
