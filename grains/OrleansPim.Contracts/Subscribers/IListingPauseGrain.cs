@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>The methods of <see cref="ISubscriberGrain"/> that protect devices without sync tokens. They throw as that interface documents.</summary>
+/// <summary>The methods of <see cref="ISubscriberGrain"/> that protect the devices' copies. They throw as that interface documents.</summary>
 [Alias("pim.IListingPauseGrain")]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IListingPauseGrain : IGrainWithStringKey

@@ -62,6 +62,9 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
         else if (Resyncs.IsInProgress(state, request))
             state = await subscriber.ReadAsync(caller, ReadConsistency.Linearizable, cancellationToken);
 
+        var translated = FormerEpochs.Translate(state, request);
+        var isResync = Resyncs.OwedThrough(state, translated) > 0;
+
         // The device has seen lost entries. This is reported once, because the device's next token is of the current epoch.
         if (request.Epoch is { } former && FormerEpochs.LastCommon(state, former) is { } common && request.Since > common)
         {
@@ -71,14 +74,13 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
                 changes.RunInBackground(DeviceId.Administration, (current, _) => ListingPauses.DecideKnownGap(current));
             if (common == 0)
                 return SendAll(caller, state, request, RemovalsAfterLoss(state));
+            if (isResync)
+                ListingPauses.CheckResend(caller.Context, state);
         }
 
-        if (request is { Epoch: null, Since: 0 })
+        var isFirst = request is { Epoch: null, Since: 0 };
+        if (isFirst || isResync)
             ListingPauses.CheckListing(caller.Context, state, request.Collection);
-        var translated = FormerEpochs.Translate(state, request);
-        var isResync = Resyncs.OwedThrough(state, translated) > 0;
-        if (isResync && FormerEpochs.FindNewestLoss(state) is not null)
-            ListingPauses.CheckResend(caller.Context, state);
         var page = Check(caller, state, request, StateReads.Sync(state, translated));
 
         // A refusal would make the device delete the items that are not listed, and it may have the last copy of a lost one.

@@ -159,22 +159,20 @@ public sealed class ListingPauseTests
         Assert.True(refusal is UnavailableException { IsListingPaused: true });
     });
 
-    [Fact]
-    public Task Resync_after_a_loss_waits_even_if_only_photos_are_paused() => GrainScheduler.RunAsync(async () =>
+    [Theory, InlineData(true, false), InlineData(false, true), InlineData(false, false)]
+    public Task Resync_after_a_loss_waits_if_contacts_are_paused_or_the_token_is_ahead(bool pausesItems, bool isAhead) => GrainScheduler.RunAsync(async () =>
     {
         await _ann.ProvisionAsync();
         var token = await NewTokenAsync(CollectionId.Contacts);
         _ann.BeginRecovery();
-        await _ann.NewGrain().ReleaseAsync(Stop);
+        var grain = _ann.NewGrain();
+        await (pausesItems ? grain.ReleaseAndPauseAsync(Stop) : grain.ReleaseAsync(Stop));
         await _ann.NewGrain().ResyncAsync(ResyncTags.Renew, Stop);
-        var pause = (await _ann.ReadInfoAsync()).ListingPause!;
 
-        var refusal = await Record.ExceptionAsync(() => SyncAsPhoneAsync(token));
-        await _ann.NewGrain().ResumeListingsAsync(pause.Since, DeviceId.Administration, Stop);
-        var confirmed = await SyncAsPhoneAsync(token);
+        var refusal = await Record.ExceptionAsync(() => SyncAsPhoneAsync(isAhead ? token with { Since = token.Since + 3 } : token));
 
-        Assert.True(refusal is UnavailableException { IsListingPaused: true });
-        Assert.Equal("bob", Assert.Single(confirmed.Changes).Name.Value);
+        Assert.Equal(pausesItems || isAhead, refusal is not null);
+        Assert.True(refusal is null or UnavailableException { IsListingPaused: true });
     });
 
     [Fact]
