@@ -52,6 +52,13 @@ internal sealed class KeyFiles(NodeSettings settings, VaultKeys keys)
     /// <summary>Writes the recovery keys that were given, the vault's newest first, so that the node continues its backups.</summary>
     public void WriteRecoveryKeys()
     {
+        // The next backup would lock the vault with a key that may have been given by mistake.
+        if (keys.IsUnlocked && settings.Vault.RecoveryKeys.Count > 0)
+        {
+            _report.Add("The vault has no recovery key, so the given one was not stored. To lock the vault, run pim vault key once the service runs.");
+            return;
+        }
+
         var given = RecoveryKeyFile.Read(settings).OrderByDescending(key => key.Id == keys.RecoveryKeyId).ToList();
         if (given.Count > 0)
         {

@@ -17,6 +17,9 @@ namespace OrleansPim.Silo.Vault;
 /// <param name="History">The key history, with all keys that older copies of the secrets have.</param>
 internal sealed record VaultKeys(Guid Deployment, string? RecoveryKeyId, ServiceSecrets? Secrets, KeyHistory History)
 {
+    /// <summary>Whether the seals prove that no recovery key locks the vault.</summary>
+    public bool IsUnlocked { get; init; }
+
     /// <summary>When the keys or the region list last changed in the vault; <see langword="null"/> if it has none.</summary>
     public DateTimeOffset? AsOf => History.Entries.Count == 0 ? null : History.Entries.Max(entry => entry.CurrentSince ?? entry.FirstSeen);
 
@@ -58,7 +61,10 @@ internal sealed record VaultKeys(Guid Deployment, string? RecoveryKeyId, Service
             identity.Deployment,
             recoveryKey,
             await ServiceSecrets.ReadAsync(vault, cancellationToken),
-            await KeyHistoryFiles.AddServiceSecretsAsync(history, vault, seals, cancellationToken));
+            await KeyHistoryFiles.AddServiceSecretsAsync(history, vault, seals, cancellationToken))
+        {
+            IsUnlocked = seals is { AreThere: true, RecoveryKeyId: null },
+        };
     }
 
     /// <summary>The id of an integrity key; <see langword="null"/> if the text is too short for one.</summary>

@@ -13,6 +13,7 @@ using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Silo.Hosting.Doctor;
 using OrleansPim.Vault.Recovery;
 
 namespace OrleansPim.Tests.Silo.Vault;
@@ -95,6 +96,24 @@ public sealed class RestoreKeysTests : IAsyncDisposable
         Directory.Delete(VaultFolder, recursive: true);
         Assert.Contains("openssl rand", (await Assert.ThrowsAsync<StartRefusedException>(_node.StartAsync)).Message, StringComparison.Ordinal);
         Assert.False(File.Exists(In("sync-token.key")));
+    }
+
+    /// <summary>The next backup would lock the vault with that key, which the operator may then discard.</summary>
+    [Fact]
+    public async Task Full_restore_from_a_vault_without_a_recovery_key_does_not_store_a_given_one()
+    {
+        await using var site = new Site { RecoveryKey = _recovery.Text };
+        await site.StartAsync();
+        (await site.RunAsync("pim subscriber add ann")).Succeeded();
+        (await site.RunAsync("pim vault run")).Succeeded();
+        await site.StopAsync();
+        Directory.Delete(site.Data, recursive: true);
+
+        var restore = await site.RunAsync("pim vault restore --all --recovery-key -");
+
+        restore.Succeeded();
+        Assert.False(File.Exists(Path.Combine(site.Data, "recovery.keys")));
+        Assert.Contains("has no recovery key, so the given one was not stored", restore.Output, StringComparison.Ordinal);
     }
 
     [Fact]
