@@ -13,7 +13,7 @@ internal static class LossDecider
     /// <param name="state">The remaining state.</param>
     /// <param name="expectedSequence">The sequence of the state when the loss was examined.</param>
     /// <param name="witnessed">The epoch of the mark that caused the hold; <see langword="null"/> if there is no mark.</param>
-    /// <param name="epoch">The new epoch.</param>
+    /// <param name="epoch">A random id, from which the new epoch's is derived.</param>
     /// <param name="recovery">The recovery that is in progress; <see langword="null"/> if there is none.</param>
     /// <param name="time">The current time.</param>
     /// <param name="paused">The listings to pause.</param>
@@ -27,7 +27,7 @@ internal static class LossDecider
         if (state.Sequence != expectedSequence)
             throw new ConflictException($"The ledger has moved from entry {expectedSequence} to entry {state.Sequence}. Check the subscriber again.");
         var subscriber = AccountRecord.Copy(state);
-        subscriber.Epoch = FormerEpochs.ToBytes(epoch);
+        subscriber.Epoch = FormerEpochs.ToBytes(FormerEpochs.NewEpoch(state, epoch, time));
         var hasGap = lastCommon < state.Sequence;
         subscriber.FormerLives.Add(new StoredFormerLife
         {

@@ -22,6 +22,20 @@ internal static class FormerEpochs
     public static long? FindNewestLoss(SubscriberState state) =>
         state.Stored.FormerLives.Max(former => (long?)Math.Max(former.Sequence, former.LastSurviving));
 
+    /// <summary>The last entry that survived the oldest loss after which the ledger began an epoch that is newer than a given one.</summary>
+    /// <returns><see langword="null"/> if there is no such loss, or the given epoch has no stamp.</returns>
+    /// <remarks>An epoch's stamp is above those of its ancestors. So the given epoch contains none of the entries after the result.</remarks>
+    public static long? FindLossAfter(SubscriberState state, Guid epoch) => FindLosses(state)
+        .Where(loss => EpochStamp.Read(loss.NextEpoch) > EpochStamp.Read(epoch))
+        .Min(loss => (long?)loss.LastSurviving);
+
+    /// <summary>Returns the id of the epoch that follows a loss. Its stamp is above those of all its ancestors, even if the clock went back.</summary>
+    public static Guid NewEpoch(SubscriberState state, Guid random, DateTimeOffset time)
+    {
+        var newest = FindLosses(state).Max(loss => EpochStamp.Read(loss.NextEpoch)) ?? 0;
+        return EpochStamp.Write(random, Math.Max(time.ToUnixTimeSeconds(), newest + 1));
+    }
+
     /// <summary>Whether the ledger has continued from a state that lacked earlier entries, at a sequence or after it.</summary>
     public static bool HasGapStateSince(SubscriberState state, long sequence) =>
         state.Stored.FormerLives.Any(former => former.LastSurviving > 0 && former.LastSurviving >= sequence);
@@ -65,6 +79,15 @@ internal static class FormerEpochs
 
     /// <summary>Returns the stored form of an epoch.</summary>
     public static ByteString ToBytes(Guid epoch) => ByteString.CopyFrom(epoch.ToByteArray(bigEndian: true));
+
+    // An abandoned epoch without a surviving entry is not an ancestor: only a mark has named it.
+    private static IEnumerable<(long LastSurviving, Guid NextEpoch)> FindLosses(SubscriberState state)
+    {
+        var ancestors = state.Stored.FormerLives.Where(former => former.Sequence > 0 || former.LastSurviving > 0).ToList();
+        var ends = ancestors.Select(former => Math.Max(former.Sequence, former.LastSurviving));
+        var successors = ancestors.Skip(1).Select(former => new Guid(former.Epoch.Span, bigEndian: true)).Append(state.Epoch);
+        return ends.Zip(successors);
+    }
 
     private static StoredFormerLife? Find(SubscriberState state, Guid epoch)
     {

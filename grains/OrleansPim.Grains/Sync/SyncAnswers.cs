@@ -73,7 +73,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
             if (ListingPauses.IsPartial(state))
                 changes.RunInBackground(DeviceId.Administration, (current, _) => ListingPauses.DecideKnownGap(current));
             if (common == 0)
-                return SendAll(caller, state, request, RemovalsAfterLoss(state));
+                return SendAll(caller, state, request, RemovalsAfterLoss(state, former));
             if (isResync)
                 ListingPauses.CheckResend(caller.Context, state);
         }
@@ -115,8 +115,12 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
         bool IsAhead(SubscriberState known) => request.Epoch == known.Epoch && MarkOf(request).Sequence > known.Sequence;
     }
 
-    // A person has made each deletion since the loss. A ledger that began again has no such point.
-    private static long RemovalsAfterLoss(SubscriberState state) => FormerEpochs.FindNewestLoss(state) is > 0 and var loss ? loss : long.MaxValue;
+    // A person has made each deletion since a loss that ended the device's epoch or followed it. A ledger that began again has no such point.
+    private static long RemovalsAfterLoss(SubscriberState state, Guid epoch)
+    {
+        var loss = FormerEpochs.FindLossAfter(state, epoch) ?? FormerEpochs.FindNewestLoss(state);
+        return loss > 0 ? loss.Value : long.MaxValue;
+    }
 
     private static LedgerSighting MarkOf(SyncRequest request) => new(request.Epoch!.Value, Math.Max(request.Since, request.AtLeast));
 

@@ -54,6 +54,62 @@ public sealed class ResendTests
         Assert.True(LostEdits.AppliesTo(_world.State, request));
     }
 
+    /// <summary>Lifetime 109095: a second rollback has lost the device's epoch, and the operator accepts that only when its token arrives.</summary>
+    [Fact]
+    public void Device_of_an_older_epoch_gets_the_removals_since_the_first_loss_after_it()
+    {
+        Lose(minute: 0);
+        var lost = FormerEpochs.NewEpoch(_world.State, _world.Ids.NextId(), _world.Now.AddMinutes(1));
+        Add("a");
+        var second = _world.State.Sequence;
+        Lose(minute: 2);
+        Delete("a");
+        Lose(minute: 3, witnessed: lost);
+
+        Assert.Equal(second, FormerEpochs.FindLossAfter(_world.State, lost));
+    }
+
+    /// <summary>The device may have created the item again in that epoch.</summary>
+    [Theory, InlineData(1), InlineData(-600)]
+    public void Device_gets_no_removal_that_its_epoch_contains_whatever_the_clock_said(int minute)
+    {
+        Add("a");
+        Lose(minute: 0);
+        Delete("a");
+        var deletion = _world.State.Sequence;
+        var lost = FormerEpochs.NewEpoch(_world.State, _world.Ids.NextId(), _world.Now.AddMinutes(minute));
+        Lose(minute: 2, witnessed: lost);
+
+        Assert.Equal(deletion, FormerEpochs.FindLossAfter(_world.State, lost));
+    }
+
+    [Fact]
+    public void Epoch_without_a_stamp_is_compared_with_none()
+    {
+        Lose(minute: 0);
+
+        Assert.Null(FormerEpochs.FindLossAfter(_world.State, _world.Ids.NextId()));
+    }
+
+    [Fact]
+    public void Stamp_of_an_epoch_that_only_a_mark_names_does_not_count()
+    {
+        var future = EpochStamp.Write(_world.Ids.NextId(), _world.Now.AddYears(100).ToUnixTimeSeconds());
+        Lose(minute: 0, witnessed: future);
+        var start = _world.Now.AddMinutes(1);
+        Lose(minute: 1);
+
+        Assert.Equal(start.ToUnixTimeSeconds(), EpochStamp.Read(_world.State.Epoch));
+    }
+
+    private void Lose(int minute, Guid? witnessed = null)
+    {
+        var state = _world.State;
+        var time = _world.Now.AddMinutes(minute);
+        var loss = LossDecider.Decide(state, state.Sequence, witnessed, _world.Ids.NextId(), recovery: null, time, PausedListings.None);
+        _world.Take(loss, new RequestId(_world.Ids.NextId()));
+    }
+
     private void Add(params string[] names) => Array.ForEach(names, name => _world.Change(StateWorld.NewContact(name)));
 
     private void Delete(string name) => _world.Change(new DeleteItem { Collection = CollectionId.Contacts, Name = new ItemName(name) });
