@@ -110,10 +110,26 @@ internal static class VaultForkCommands
             printer.Line("Restore the items of a fork that only the vault has: pim vault restore ID --from-fork.");
         if (forks.Count > 0)
             printer.Line("To settle a fork, accept the history in the regions: pim vault accept-fork ID --reason TEXT.");
+        PrintCommands(printer, [.. forks.Shown.Where(fork => fork is { RegionsContinue: false, Abandoned.Count: 0 })]);
         if (!forks.IsComplete)
             printer.Line("INCOMPLETE: the backup has not compared all subscribers, so there may be more forks. To wait for that: pim vault run");
         else if (forks.Count == 0)
             printer.Line("No history in the regions diverges from the backup.");
+    }
+
+    private static void PrintCommands(Printer printer, IReadOnlyList<VaultForkReport> forks)
+    {
+        if (forks.Count == 0)
+            return;
+        printer.Line(
+            "Only if a recovery or a restore explains the fork, run the following. "
+            + "In a cluster, add --direct to a restore, and the vault process's --url to accept-fork.");
+        foreach (var fork in forks)
+        {
+            if (fork.OnlyInVault > 0)
+                printer.Line($"  pim vault restore {fork.Id} --only-missing");
+            printer.Line($"  pim vault accept-fork {fork.Id} --reason recovery");
+        }
     }
 
     private static void PrintDivergence(Printer printer, VaultForkReport fork)

@@ -9,6 +9,10 @@ namespace OrleansPim.Silo.Vault;
 /// <summary><c>pim vault prune</c>: deletes the backups that no restore within the retention needs. Nothing else deletes in a vault.</summary>
 internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
 {
+    private static readonly string NextStep =
+        $"The status shows this pruning after the next backup. To start one now (in a cluster, add the vault process's --url):{Environment.NewLine}"
+        + "  pim vault run";
+
     /// <summary>Prunes, records the success in the vault, and prints the result.</summary>
     /// <param name="console">Receives the result.</param>
     /// <param name="progress">Receives the progress of a long pruning.</param>
@@ -27,6 +31,10 @@ internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
             await new BusyReport(vault, regions: null, time).RunAsync(PruneAsync, console);
             if (folder?.DeletedLinks is > 0 and var links)
                 await console.WriteLineAsync($"Deleted files that were symbolic links: {links}. Their targets still use space, and hold the expired data.");
+
+            // The node's own job runs that backup itself.
+            if (!isDryRun && settings.Node.Role == NodeRole.Prune)
+                await console.WriteLineAsync(NextStep);
         }
         catch (Exception exception) when (exception is VaultRefusedException or VaultUnavailableException or ReplicationException)
         {

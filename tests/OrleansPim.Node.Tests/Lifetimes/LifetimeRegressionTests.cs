@@ -200,9 +200,10 @@ public sealed class LifetimeRegressionTests
         recover Syncing
         """);
 
-    /// <summary>Lifetime 107009: the operator's shell does not have the vault's location.</summary>
+    /// <summary>Lifetimes 107009 and 109145: the operator's shell does not have the vault's location, and no scheduled backup follows the pruning.</summary>
+    /// <remarks>The node's first backup runs during the cleanups.</remarks>
     [Fact]
-    public Task The_printed_pruning_finds_the_vault() => RunAsync("""
+    public Task The_printed_pruning_finds_the_vault_and_ends_the_finding() => RunAsync("""
         node
         join ann Token
         leave 0
@@ -216,6 +217,42 @@ public sealed class LifetimeRegressionTests
         days 40
         backup
         gc
+        clean-up ann 70
+        clean-up ann 70
+        """);
+
+    /// <summary>Lifetime 109095: the second rollback loses the phone's epoch, and its token reveals that only after a deletion.</summary>
+    [Fact]
+    public Task A_phone_of_a_lost_epoch_gets_the_deletions_from_before_its_hold() => RunAsync("""
+        node
+        join ann Token Listing
+        add ann Token 2
+        sync ann Listing
+        snapshot
+        put-back-snapshot
+        recover Syncing
+        put-back-snapshot
+        recover Offline
+        delete ann Listing 0
+        """);
+
+    /// <summary>Lifetime 109048: the second damage reverts the first, so the pack with the account's last changes returns after the restore.</summary>
+    /// <remarks>A silo learns of the fork during the cleanup.</remarks>
+    [Theory, InlineData("node", "renumber ann 1"), InlineData("cluster", "add ann Listing 1")]
+    public Task The_printed_commands_settle_the_fork_of_a_returned_pack(string deployment, string change) => RunAsync($"""
+        {deployment}
+        join ann Token Listing
+        backup
+        {change}
+        backup
+        damage-pack 1
+        regions Lost Lost Lost
+        recover Offline
+        backup
+        damage-pack 2
+        days 1
+        backup
+        clean-up ann 70
         """);
 
     private static async Task RunAsync(string script)

@@ -57,6 +57,16 @@ internal sealed class Checker(Deployment service, LossReports reports, Action<st
         account.Existence.Acknowledge(Account.On, service.Clock.GetUtcNow());
     }
 
+    /// <summary>Records the absent items that an operator's restore has brought back. The service must keep them from now on.</summary>
+    public async Task NoteRestoredAsync(Account account)
+    {
+        foreach (var fact in account.Items.Where(fact => fact.Possible.Contains(Value.Absent)))
+        {
+            if (await ReadAsync(account, fact.Key) is { Length: > 0 } mark)
+                fact.Acknowledge(fact.Entered.Single(value => value.Mark == mark), service.Clock.GetUtcNow());
+        }
+    }
+
     /// <summary>Reads an item's mark, which is empty if the item does not exist.</summary>
     /// <returns><see langword="null"/> if the service does not answer that.</returns>
     public async Task<string?> ReadAsync(Account account, string path)

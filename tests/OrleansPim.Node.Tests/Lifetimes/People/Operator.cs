@@ -74,6 +74,9 @@ internal sealed partial class Operator(Lifetime life)
     [GeneratedRegex(@"accept-loss (\S+) --history none")]
     private static partial Regex NewStart();
 
+    [GeneratedRegex(@"pim vault restore (\S+) --only-missing")]
+    private static partial Regex RestoreOfMissingItems();
+
     [GeneratedRegex("later: (pim .+)")]
     private static partial Regex CommandForLater();
 
@@ -195,7 +198,7 @@ internal sealed partial class Operator(Lifetime life)
                 yield return finding.Command!;
                 foreach (var next in FindCommands(result))
                 {
-                    await RunAsync(next);
+                    await RunNextAsync(next);
                     yield return next;
                 }
             }
@@ -204,6 +207,23 @@ internal sealed partial class Operator(Lifetime life)
         }
 
         throw new Violation(Rule.ItEnds, $"These findings stay after their commands: {string.Join(", ", findings.Select(finding => finding.Kind))}.");
+    }
+
+    // The output says which options a cluster needs.
+    private async Task RunNextAsync(string line)
+    {
+        if (RestoreOfMissingItems().Match(line) is not { Success: true } restore)
+        {
+            var isForVault = line.StartsWith("  pim vault ", StringComparison.Ordinal);
+            await RunAsync(isForVault ? line + Service.VaultOption : line);
+            return;
+        }
+
+        await RunAsync(Service.IsCluster ? $"{line} --direct" : line);
+
+        // Another process has written, and a silo may answer from its memory for a few seconds.
+        Service.Clock.Skip(TimeSpan.FromSeconds(6));
+        await life.Checker.NoteRestoredAsync(life.Accounts.Single(account => account.Id == restore.Groups[1].Value));
     }
 
     private async Task AwaitRepairsAsync()
