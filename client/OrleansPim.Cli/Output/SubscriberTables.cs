@@ -84,8 +84,7 @@ internal static class SubscriberTables
                 + $"({(report.Sequence == report.Before + 1 ? "entry " : $"entries {report.Before + 1} to ")}{report.Sequence})."));
         foreach (var sentence in PauseText.OfRestore(report, isDryRun: false))
             printer.Line(sentence);
-        if (!isNothing)
-            printer.Hint($"To undo it: pim subscriber restore {report.Id} --to {report.Before} --only-restores");
+        printer.Hint($"To undo it: pim subscriber restore {report.Id} --to {report.Before} --only-restores");
     }
 
     public static void PrintAccepted(Printer printer, AcceptedLoss loss)

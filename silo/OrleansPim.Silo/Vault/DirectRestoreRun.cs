@@ -91,11 +91,10 @@ internal sealed class DirectRestoreRun(
     private string Describe(long to, RestoreResult result)
     {
         var (back, gone) = (result.Restored.ToString("N0", CultureInfo.InvariantCulture), result.Removed.ToString("N0", CultureInfo.InvariantCulture));
-        if (options.DryRun)
-            return $"Dry run for the state after entry {to}. Items to restore: {back}. Items to remove: {gone}.";
-        var done = $"Restored the state after entry {to}. Items restored: {back}. Items removed: {gone}.";
-        var hasChanged = result.Sequence != result.Before;
-        return hasChanged ? $"{done} To undo it: pim subscriber restore {options.Subscriber} --to {result.Before} --only-restores" : done;
+        return options.DryRun
+            ? $"Dry run for the state after entry {to}. Items to restore: {back}. Items to remove: {gone}."
+            : $"Restored the state after entry {to}. Items restored: {back}. Items removed: {gone}. To undo it: "
+                + $"pim subscriber restore {options.Subscriber} --to {result.Before} --only-restores";
     }
 }
 
