@@ -20,19 +20,25 @@ internal static class FormerEpochs
 
     /// <summary>The last entry that survived the newest loss; <see langword="null"/> if the ledger has had none.</summary>
     public static long? FindNewestLoss(SubscriberState state) =>
-        state.Stored.FormerLives.Max(former => (long?)Math.Max(former.Sequence, former.LastSurviving));
+        state.Stored.FormerLives.Max(former => (long?)EndOf(former));
 
-    /// <summary>The last entry that survived the oldest loss after which the ledger began an epoch that is newer than a given one.</summary>
-    /// <returns><see langword="null"/> if there is no such loss, or the given epoch has no stamp.</returns>
-    /// <remarks>An epoch's stamp is above those of its ancestors. So the given epoch contains none of the entries after the result.</remarks>
-    public static long? FindLossAfter(SubscriberState state, Guid epoch) => FindLosses(state)
-        .Where(loss => EpochStamp.Read(loss.NextEpoch) > EpochStamp.Read(epoch))
-        .Min(loss => (long?)loss.LastSurviving);
+    /// <summary>The same, but skips the newest loss if a token of a lost epoch caused it, and was only late evidence of an earlier one.</summary>
+    /// <remarks>The lost epoch is then older than the one that the acceptance ended, so it contains none of that one's entries.</remarks>
+    public static long? FindNewestLoss(SubscriberState state, Guid lost)
+    {
+        var lives = state.Stored.FormerLives;
+        if (lives is not [_, .., { LastSurviving: 0 } ended, var witnessed] || witnessed.Epoch != ToBytes(lost))
+            return FindNewestLoss(state);
+        var isOlder = EpochStamp.Read(lost) < StampOf(ended);
+        return isOlder ? lives.SkipLast(2).Max(EndOf) : FindNewestLoss(state);
+    }
 
-    /// <summary>Returns the id of the epoch that follows a loss. Its stamp is above those of all its ancestors, even if the clock went back.</summary>
+    /// <summary>Returns the id of the epoch that follows a loss. Its stamp is above those of the ancestors that the state lists.</summary>
     public static Guid NewEpoch(SubscriberState state, Guid random, DateTimeOffset time)
     {
-        var newest = FindLosses(state).Max(loss => EpochStamp.Read(loss.NextEpoch)) ?? 0;
+        // An abandoned epoch without a surviving entry is not an ancestor: only a mark has named it.
+        var ancestors = state.Stored.FormerLives.Where(former => EndOf(former) > 0);
+        var newest = ancestors.Select(StampOf).Append(EpochStamp.Read(state.Epoch)).Max() ?? 0;
         return EpochStamp.Write(random, Math.Max(time.ToUnixTimeSeconds(), newest + 1));
     }
 
@@ -80,14 +86,9 @@ internal static class FormerEpochs
     /// <summary>Returns the stored form of an epoch.</summary>
     public static ByteString ToBytes(Guid epoch) => ByteString.CopyFrom(epoch.ToByteArray(bigEndian: true));
 
-    // An abandoned epoch without a surviving entry is not an ancestor: only a mark has named it.
-    private static IEnumerable<(long LastSurviving, Guid NextEpoch)> FindLosses(SubscriberState state)
-    {
-        var ancestors = state.Stored.FormerLives.Where(former => former.Sequence > 0 || former.LastSurviving > 0).ToList();
-        var ends = ancestors.Select(former => Math.Max(former.Sequence, former.LastSurviving));
-        var successors = ancestors.Skip(1).Select(former => new Guid(former.Epoch.Span, bigEndian: true)).Append(state.Epoch);
-        return ends.Zip(successors);
-    }
+    private static long EndOf(StoredFormerLife former) => Math.Max(former.Sequence, former.LastSurviving);
+
+    private static long? StampOf(StoredFormerLife former) => EpochStamp.Read(new Guid(former.Epoch.Span, bigEndian: true));
 
     private static StoredFormerLife? Find(SubscriberState state, Guid epoch)
     {

@@ -115,12 +115,9 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, SubscriberChanges
         bool IsAhead(SubscriberState known) => request.Epoch == known.Epoch && MarkOf(request).Sequence > known.Sequence;
     }
 
-    // A person has made each deletion since a loss that ended the device's epoch or followed it. A ledger that began again has no such point.
-    private static long RemovalsAfterLoss(SubscriberState state, Guid epoch)
-    {
-        var loss = FormerEpochs.FindLossAfter(state, epoch) ?? FormerEpochs.FindNewestLoss(state);
-        return loss > 0 ? loss.Value : long.MaxValue;
-    }
+    // A person has made each deletion since the loss. A ledger that began again has no such point.
+    private static long RemovalsAfterLoss(SubscriberState state, Guid lost) =>
+        FormerEpochs.FindNewestLoss(state, lost) is > 0 and var loss ? loss : long.MaxValue;
 
     private static LedgerSighting MarkOf(SyncRequest request) => new(request.Epoch!.Value, Math.Max(request.Since, request.AtLeast));
 

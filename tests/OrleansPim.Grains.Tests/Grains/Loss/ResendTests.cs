@@ -56,7 +56,7 @@ public sealed class ResendTests
 
     /// <summary>Lifetime 109095: a second rollback has lost the device's epoch, and the operator accepts that only when its token arrives.</summary>
     [Fact]
-    public void Device_of_an_older_epoch_gets_the_removals_since_the_first_loss_after_it()
+    public void Device_of_an_older_epoch_gets_the_removals_from_before_its_hold()
     {
         Lose(minute: 0);
         var lost = FormerEpochs.NewEpoch(_world.State, _world.Ids.NextId(), _world.Now.AddMinutes(1));
@@ -66,7 +66,7 @@ public sealed class ResendTests
         Delete("a");
         Lose(minute: 3, witnessed: lost);
 
-        Assert.Equal(second, FormerEpochs.FindLossAfter(_world.State, lost));
+        Assert.Equal(second, FormerEpochs.FindNewestLoss(_world.State, lost));
     }
 
     /// <summary>The device may have created the item again in that epoch.</summary>
@@ -80,15 +80,33 @@ public sealed class ResendTests
         var lost = FormerEpochs.NewEpoch(_world.State, _world.Ids.NextId(), _world.Now.AddMinutes(minute));
         Lose(minute: 2, witnessed: lost);
 
-        Assert.Equal(deletion, FormerEpochs.FindLossAfter(_world.State, lost));
+        Assert.Equal(deletion, FormerEpochs.FindNewestLoss(_world.State, lost));
+    }
+
+    /// <summary>That loss may have dropped the undo of the deletion.</summary>
+    [Fact]
+    public void Device_gets_no_removal_from_before_another_loss()
+    {
+        Add("a");
+        var lost = FormerEpochs.NewEpoch(_world.State, _world.Ids.NextId(), _world.Now);
+        Lose(minute: 1);
+        Delete("a");
+        var deletion = _world.State.Sequence;
+        Lose(minute: 2);
+        Lose(minute: 3, witnessed: lost);
+
+        Assert.Equal(deletion, FormerEpochs.FindNewestLoss(_world.State, lost));
     }
 
     [Fact]
     public void Epoch_without_a_stamp_is_compared_with_none()
     {
+        var lost = _world.Ids.NextId();
         Lose(minute: 0);
+        var newest = _world.State.Sequence;
+        Lose(minute: 1, witnessed: lost);
 
-        Assert.Null(FormerEpochs.FindLossAfter(_world.State, _world.Ids.NextId()));
+        Assert.Equal(newest, FormerEpochs.FindNewestLoss(_world.State, lost));
     }
 
     [Fact]
