@@ -55,7 +55,7 @@ internal sealed class KeyFiles(NodeSettings settings, VaultKeys keys)
         // The next backup would lock the vault with a key that may have been given by mistake.
         if (keys.IsUnlocked && settings.Vault.RecoveryKeys.Count > 0)
         {
-            _report.Add("The vault has no recovery key, so the given one was not stored. To lock the vault, run pim vault key once the service runs.");
+            _report.Add("WARNING: The vault has no recovery key, so the given one was not stored. To lock it, run pim vault key once the service runs.");
             return;
         }
 

@@ -57,10 +57,10 @@ internal sealed class Checker(Deployment service, LossReports reports, Action<st
         account.Existence.Acknowledge(Account.On, service.Clock.GetUtcNow());
     }
 
-    /// <summary>Records the absent items that an operator's restore has brought back. The service must keep them from now on.</summary>
+    /// <summary>Records the lost items that an operator's restore has brought back. The service must keep them from now on.</summary>
     public async Task NoteRestoredAsync(Account account)
     {
-        foreach (var fact in account.Items.Where(fact => fact.Possible.Contains(Value.Absent)))
+        foreach (var fact in account.Items.Where(fact => fact.HasLostChange && fact.Possible.Contains(Value.Absent)))
         {
             if (await ReadAsync(account, fact.Key) is { Length: > 0 } mark)
                 fact.Acknowledge(fact.Entered.Single(value => value.Mark == mark), service.Clock.GetUtcNow());

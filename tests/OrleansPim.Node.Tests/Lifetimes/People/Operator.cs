@@ -25,7 +25,10 @@ internal sealed partial class Operator(Lifetime life)
     // The commands that a recovery has printed for the time after the start.
     private readonly Queue<string> _postponed = [];
 
+    private readonly HashSet<string> _damagedPacks = [];
+
     private IAsyncEnumerator<string>? _work;
+    private bool _hasReturnedPack;
 
     /// <summary>Whether a disaster has struck since the last healthy status.</summary>
     public bool HasIncident { get; private set; }
@@ -45,6 +48,9 @@ internal sealed partial class Operator(Lifetime life)
         _work = null;
         life.Reports.Begin();
     }
+
+    /// <summary>Records the damage of a pack. A second damage reverts the first, as if the pack were put back.</summary>
+    public void NoteDamage(string pack) => _hasReturnedPack |= !_damagedPacks.Add(pack);
 
     /// <summary>Takes the next action.</summary>
     /// <returns><see langword="false"/> if none was left, because the status is healthy.</returns>
@@ -209,9 +215,12 @@ internal sealed partial class Operator(Lifetime life)
         throw new Violation(Rule.ItEnds, $"These findings stay after their commands: {string.Join(", ", findings.Select(finding => finding.Kind))}.");
     }
 
-    // The output says which options a cluster needs.
+    // The output says which options a cluster needs. Only a returned pack explains a fork, so any other fork stays, and fails the lifetime.
     private async Task RunNextAsync(string line)
     {
+        var settlesFork = line.Contains(" accept-fork ", StringComparison.Ordinal) || RestoreOfMissingItems().IsMatch(line);
+        if (settlesFork && !_hasReturnedPack)
+            return;
         if (RestoreOfMissingItems().Match(line) is not { Success: true } restore)
         {
             var isForVault = line.StartsWith("  pim vault ", StringComparison.Ordinal);
@@ -219,7 +228,9 @@ internal sealed partial class Operator(Lifetime life)
             return;
         }
 
-        await RunAsync(Service.IsCluster ? $"{line} --direct" : line);
+        var result = await RunAsync(Service.IsCluster ? $"{line} --direct" : line);
+        if (result.ExitCode != 0)
+            throw new Violation(Rule.Undo, $"The printed restore exits with {result.ExitCode}.");
 
         // Another process has written, and a silo may answer from its memory for a few seconds.
         Service.Clock.Skip(TimeSpan.FromSeconds(6));

@@ -113,6 +113,7 @@ internal static class DisasterSteps
         var pack = packs[^step.Number(0)];
         Disks.Damage(pack);
         life.Survivors.NoteDamage(pack);
+        life.Operator.NoteDamage(pack);
         Strike(life);
         return Task.CompletedTask;
     }
