@@ -27,10 +27,10 @@ internal static class FormerEpochs
     public static long? FindNewestLoss(SubscriberState state, Guid lost)
     {
         var lives = state.Stored.FormerLives;
-        if (lives is not [_, .., { LastSurviving: 0 } ended, var witnessed] || witnessed.Epoch != ToBytes(lost))
+        if (lives is not [_, .., { Sequence: > 0, LastSurviving: 0 } ended, { Sequence: 0, LastSurviving: 0 } witnessed])
             return FindNewestLoss(state);
-        var isOlder = EpochStamp.Read(lost) < StampOf(ended);
-        return isOlder ? lives.SkipLast(2).Max(EndOf) : FindNewestLoss(state);
+        var isLateToken = witnessed.Epoch == ToBytes(lost) && EpochStamp.Read(lost) < StampOf(ended);
+        return isLateToken ? lives.SkipLast(2).Max(EndOf) : FindNewestLoss(state);
     }
 
     /// <summary>Returns the id of the epoch that follows a loss. Its stamp is above those of the ancestors that the state lists.</summary>

@@ -98,6 +98,21 @@ public sealed class ResendTests
         Assert.Equal(deletion, FormerEpochs.FindNewestLoss(_world.State, lost));
     }
 
+    /// <summary>A mark with a later stamp precedes the device's epoch, which a gap from the first entry has ended.</summary>
+    [Fact]
+    public void Ancestor_of_the_ledger_is_not_taken_for_a_lost_epoch()
+    {
+        var future = EpochStamp.Write(_world.Ids.NextId(), _world.Now.AddYears(100).ToUnixTimeSeconds());
+        Add("a");
+        Lose(minute: 0, witnessed: future);
+        Delete("a");
+        var state = _world.State;
+        var loss = LossDecider.Decide(state, state.Sequence, witnessed: null, _world.Ids.NextId(), recovery: null, _world.Now, PausedListings.None, 0);
+        _world.Take(loss, new RequestId(_world.Ids.NextId()));
+
+        Assert.Equal(state.Sequence, FormerEpochs.FindNewestLoss(_world.State, state.Epoch));
+    }
+
     [Fact]
     public void Epoch_without_a_stamp_is_compared_with_none()
     {
