@@ -110,6 +110,8 @@ internal static class VaultForkCommands
             printer.Line("Restore the items of a fork that only the vault has: pim vault restore ID --from-fork.");
         if (forks.Count > 0)
             printer.Line("To settle a fork, accept the history in the regions: pim vault accept-fork ID --reason TEXT.");
+        foreach (var fork in forks.Shown.Where(fork => fork.Changed > 0))
+            printer.Line($"{fork.Id} has items with different contents. These steps keep the regions' versions, so first ask the owner which are right.");
         PrintCommands(printer, [.. forks.Shown.Where(fork => fork is { RegionsContinue: false, Abandoned.Count: 0, Changed: 0 })]);
         if (!forks.IsComplete)
             printer.Line("INCOMPLETE: the backup has not compared all subscribers, so there may be more forks. To wait for that: pim vault run");
@@ -117,7 +119,6 @@ internal static class VaultForkCommands
             printer.Line("No history in the regions diverges from the backup.");
     }
 
-    // For items with different contents, a person must choose a version first.
     private static void PrintCommands(Printer printer, IReadOnlyList<VaultForkReport> forks)
     {
         if (forks.Count == 0)
@@ -125,6 +126,7 @@ internal static class VaultForkCommands
         printer.Line(
             "Only if a recovery or a restore explains the fork, run the following. Accept a fork only after its restore has succeeded. "
             + "A restore also brings back items that were deleted since the fork. "
+            + "It restores only items: repeat any sign-out, suspension or change of a share that was lost. "
             + "In a cluster, add --direct to a restore, and the vault process's --url to accept-fork.");
         foreach (var fork in forks)
         {
