@@ -63,10 +63,15 @@ internal static class RecycledNumbers
             // An unrelated account may happen to have such an id.
             if (generation > 1 && account.Generation != generation)
                 continue;
-            found = found with { Owner = Has(account, number) ? account : null, Latest = account };
 
-            // A restore does not know whether an erased account was recycled, so a later one goes first.
-            if (found.Owner is { IsErased: false })
+            // A deleted account may have reclaimed its number from a later one.
+            var hasNumber = Has(account, number);
+            if (!hasNumber && found.Owner is { IsErased: false })
+                continue;
+            found = found with { Owner = hasNumber ? account : null, Latest = account };
+
+            // The vault does not know whether a permanently deleted account was recycled, so a later one goes first.
+            if (found.Owner is { DeletedAt: null })
                 break;
         }
 

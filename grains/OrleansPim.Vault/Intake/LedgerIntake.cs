@@ -59,9 +59,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         if (await register.ReadAsync(cancellationToken) is not { } value)
             return known.Tip.Sequence == 0 || settings.Regions.Restore is { Cause: RecoveryCause.Restored } or { Outlook: null };
         var head = LedgerHead.Read(known.Subscriber, value.Payload);
-
-        // The end stands for an erased account, whose ledger has nothing but the id.
-        if (known.IsEnded && StateSummary.Read(head) is { Stored.Deletion.IsErased: true })
+        if (IsCoveredByEnd(head))
             return true;
         var isContinued = await AgreesWithFarthestAsync(head, cancellationToken)
             && ((head.Chain == known.Tip && !await IsMissedAsync(head, cancellationToken))
@@ -101,6 +99,20 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         await using var register = settings.NewRegister(_blobs.Keys.Head);
         var value = await register.ReadAsync(cancellationToken) ?? throw new CorruptReplicasException($"No region has ledger {known.Subscriber}.");
         await TakeWholeAsync(LedgerHead.Read(known.Subscriber, value.Payload), reason, cancellationToken);
+    }
+
+    // The end stands for an erased account, and for one that awaits its erasure. A recovery or the release of its number still adds entries to that.
+    // Their backup would need a new key, which no pruning could erase for 35 days.
+    private bool IsCoveredByEnd(LedgerHead head)
+    {
+        // Data after the end is ended again only once the vault has the ledger's newest entry.
+        if (!known.IsEnded || known.IsRepeated)
+            return false;
+        if (StateSummary.Read(head) is not { Stored.Deletion: { } deletion } summary)
+            return false;
+        var isSameDeletion = StateViews.ToTime(deletion.AtUnixMs) == known.DeletedAt;
+        var awaitsErasure = isSameDeletion && summary.ItemCount == 0;
+        return deletion.IsErased || awaitsErasure;
     }
 
     // A recovery may still continue this ledger from the vault, and a stored fork would then keep its packs from being pruned.

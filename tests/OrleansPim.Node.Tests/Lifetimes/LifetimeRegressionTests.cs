@@ -221,6 +221,66 @@ public sealed class LifetimeRegressionTests
         clean-up ann 70
         """);
 
+    /// <summary>Lifetime 109145: a deleted account's ledger changes after its end in the vault, here because its number is given away.</summary>
+    [Fact]
+    public Task A_late_entry_of_a_deleted_account_makes_no_erasure_overdue() => RunAsync("""
+        node
+        join ann Token
+        leave 0
+        backup
+        days 40
+        backup
+        days 60
+        backup
+        leave 0
+        backup
+        days 20
+        backup
+        clean-up ann 70
+        """);
+
+    /// <summary>The vault has ended the former owner, and so does not learn that the name was given away.</summary>
+    [Fact]
+    public Task A_recycled_name_reaches_its_successor_after_a_recovery() => RunAsync(
+        """
+        node
+        join ann Token
+        delete-account ann
+        backup
+        days 40
+        backup
+        snapshot
+        recycle ann
+        backup
+        regions Old Lost Lost
+        recover Offline
+        """,
+        async (life, live) =>
+        {
+            await live();
+            var holder = await life.Service.AdministerAsync("GET", "v1/numbers/ann");
+            Assert.Contains("\"id\":\"ann.2\"", holder?.Text, StringComparison.Ordinal);
+        });
+
+    /// <summary>Lifetime 110194: the first recovery brings an erased account back, and the second loses the operator's deletion.</summary>
+    [Fact]
+    public Task A_second_disaster_may_take_the_repeated_deletion_of_an_erased_account() => RunAsync("""
+        node
+        join ann Token
+        join bob Token
+        backup
+        snapshot
+        add ann Token 2
+        delete-account ann
+        backup
+        days 40
+        backup
+        regions Lost Old Lost
+        recover Syncing
+        regions Lost Old Lost
+        recover Offline
+        """);
+
     /// <summary>Lifetime 109095: the second rollback loses the phone's epoch, and its token reveals that only after a deletion.</summary>
     [Fact]
     public Task A_phone_of_a_lost_epoch_gets_the_deletions_from_before_its_hold() => RunAsync("""
@@ -255,9 +315,9 @@ public sealed class LifetimeRegressionTests
         clean-up ann 70
         """);
 
-    private static async Task RunAsync(string script)
+    private static async Task RunAsync(string script, Func<Lifetime, Func<Task>, Task>? around = null)
     {
-        if (await Lifetime.RunAsync(Script.Parse(script)) is { } failure)
+        if (await Lifetime.RunAsync(Script.Parse(script), around) is { } failure)
             Assert.Fail($"{failure.Cause}\n\nIts log:\n{failure.Log}");
     }
 }

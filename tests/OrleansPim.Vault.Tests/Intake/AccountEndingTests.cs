@@ -1,8 +1,11 @@
 using System.Collections.Concurrent;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
@@ -112,6 +115,38 @@ public sealed class AccountEndingTests : IDisposable
         Assert.Equal(VaultedSubscriber.ContentsOf(await _ann.ReadAsync()), VaultedSubscriber.ContentsOf(await VaultReplay.RunAsync(_vault.Store, "ann")));
     });
 
+    /// <summary>Lifetime 109145: garbage collection has not erased the account yet, so its ledger can still change.</summary>
+    [Fact]
+    public Task A_change_of_an_ended_account_without_items_gets_no_new_key() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        await PassAsync(days: 42);
+        await ChangeNumberAsync();
+
+        Assert.Empty(await _ann.KeepAsync());
+
+        var history = (await _vault.ReadIndexAsync()).Subscribers["ann"];
+        var keys = await _vault.OpenKeysAsync();
+        Assert.True(history.IsEnded);
+        Assert.Empty(keys.IdsOf("ann").Except(history.EndedKeys));
+    });
+
+    [Fact]
+    public Task A_new_life_that_is_deleted_before_its_first_backup_is_backed_up() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        await PassAsync(days: 42);
+        var ann = RestoreAsOlderVersion();
+        await ann.World.ProvisionAsync();
+        await ann.ChangeAsync("eve");
+        ann.World.Cluster.Time.Advance(TimeSpan.FromDays(43));
+        await new AccountRemoval(ann.World.Ledger, ann.World.Changes, ann.World.HistoryRestore).DeleteAsync(Caller.Service, Stop);
+
+        Assert.Empty(await ann.KeepAsync());
+
+        Assert.False((await _vault.ReadIndexAsync()).Subscribers["ann"].IsEnded);
+    });
+
     [Fact]
     public Task Erased_id_stays_reserved_after_a_restore_of_everybody_and_is_no_fork() => GrainScheduler.RunAsync(async () =>
     {
@@ -157,8 +192,8 @@ public sealed class AccountEndingTests : IDisposable
     });
 
     /// <summary>As after a backup that could read neither the history nor its end.</summary>
-    [Fact]
-    public Task History_that_is_backed_up_again_after_the_end_is_ended_again() => GrainScheduler.RunAsync(async () =>
+    [Theory, InlineData("unchanged"), InlineData("renumbered"), InlineData("erased")]
+    public Task History_that_is_backed_up_again_after_the_end_is_ended_again(string account) => GrainScheduler.RunAsync(async () =>
     {
         await LiveAndDeleteAsync();
         await PassAsync(days: 42);
@@ -167,6 +202,11 @@ public sealed class AccountEndingTests : IDisposable
         var again = new PackWriter(_vault.Store, VaultSample.Deployment, index.Newest, keys);
         again.Add(new LedgerId("ann"), PieceKind.Entries, VaultSample.NewEntries("ann", 2));
         var key = (await again.WriteAsync(Time.GetUtcNow(), Stop)).Footer.Pieces[0].Key;
+        if (account != "unchanged")
+        {
+            await (account == "erased" ? EraseAsync() : ChangeNumberAsync());
+            await PassAsync(days: 7);
+        }
 
         await _ann.KeepAsync();
 
@@ -378,6 +418,20 @@ public sealed class AccountEndingTests : IDisposable
         await _ann.KeepAsync();
         return (pack, pack.Footer.Pieces[0]);
     }
+
+    private async Task EraseAsync()
+    {
+        _ann.World.Ledger.Settings.Regions.Learn(Features.ErasedAccounts);
+        var erasure = new AccountErasure(_ann.World.Ledger, _ann.World.Changes);
+        Assert.Equal(1, await erasure.RunAsync(new RequestId(_ann.World.Cluster.Ids.NextId()), Stop));
+    }
+
+    private Task<int> ChangeNumberAsync() => _ann.World.Changes.RunAsync(
+        Caller.Service,
+        new RequestId(_ann.World.Cluster.Ids.NextId()),
+        DeviceId.Administration,
+        (state, time) => NumberDecider.Decide(state, new SetNumber("4917120", FormerHolder: null), time),
+        Stop);
 
     // Versions up to 0.6.0 restored nothing of an ended account, so its id could be used again.
     private VaultedSubscriber RestoreAsOlderVersion() => new(new RestoredRegions(_vault.Store).Cluster, _vault.Store);

@@ -47,6 +47,13 @@ internal sealed class Survivors(IReadOnlyList<Fact> facts)
     /// <summary>Records that the service has reported the damage, so that its next backup repeats the data.</summary>
     public void NoteDamageReported() => _hasUnnoticedDamage = false;
 
+    /// <summary>Records that the vault had erased an account before the disaster, so that only the regions had its data.</summary>
+    public void NoteErasure(string account)
+    {
+        Vault = new Holdings(facts.Where(fact => fact.Account != account).ToDictionary(fact => fact, Vault.FloorOf));
+        FallBack(facts.Where(fact => fact.Account == account));
+    }
+
     /// <summary>Records that a copy has replaced the vault.</summary>
     public void SetVault(Holdings holdings) => Vault = holdings;
 
@@ -56,8 +63,13 @@ internal sealed class Survivors(IReadOnlyList<Fact> facts)
         if (_regions.Contains(null))
             return;
         Losses++;
-        List<Holdings> all = [Vault, .. _regions.OfType<Holdings>()];
-        foreach (var fact in facts)
+        FallBack(facts);
+    }
+
+    private void FallBack(IEnumerable<Fact> struck)
+    {
+        List<Holdings> all = [Vault, .. Enumerable.Range(0, _regions.Length).Select(OfRegion)];
+        foreach (var fact in struck)
             fact.FallBackTo(all.Max(holdings => holdings.FloorOf(fact)));
     }
 

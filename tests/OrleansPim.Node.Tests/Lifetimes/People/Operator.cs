@@ -117,7 +117,7 @@ internal sealed partial class Operator(Lifetime life)
 
             while (_postponed.TryDequeue(out var postponed))
             {
-                await RunAsync(postponed);
+                await RunPostponedAsync(postponed);
                 yield return postponed;
             }
 
@@ -129,6 +129,22 @@ internal sealed partial class Operator(Lifetime life)
         }
 
         throw new Violation(Rule.ItEnds, $"The doctor still finds a loss after {MaximumRounds} rounds.");
+    }
+
+    // An old region has brought back an account that the vault had erased. Its second deletion is a new change, which a later disaster can take.
+    private async Task RunPostponedAsync(string line)
+    {
+        var revived = life.Accounts.Find(account => line == $"pim subscriber delete {account.Id}" && !account.Existence.Wanted.Exists);
+        if (revived is null)
+        {
+            await RunAsync(line);
+            return;
+        }
+
+        life.Survivors.NoteErasure(revived.Id);
+        await life.Checker.AuditAsync(revived);
+        await RunAsync(line);
+        life.Record(revived.Existence, Value.Absent, isAcknowledged: true);
     }
 
     // Follows the advice that has a condition which only the operator knows.
