@@ -111,7 +111,7 @@ internal static class VaultForkCommands
         if (forks.Count > 0)
             printer.Line("To settle a fork, accept the history in the regions: pim vault accept-fork ID --reason TEXT.");
         foreach (var fork in forks.Shown.Where(fork => fork.Changed > 0))
-            printer.Line($"{fork.Id} has items with different contents. These steps keep the regions' versions, so first ask the owner which are right.");
+            printer.Line($"{fork.Id}: for items with different contents, these steps keep the regions' version. For the vault's, see docs/recover/quorum.md.");
         PrintCommands(printer, [.. forks.Shown.Where(fork => fork is { RegionsContinue: false, Abandoned.Count: 0, Changed: 0 })]);
         if (!forks.IsComplete)
             printer.Line("INCOMPLETE: the backup has not compared all subscribers, so there may be more forks. To wait for that: pim vault run");
