@@ -146,6 +146,20 @@ public sealed class LifetimeRegressionTests
         recover Offline
         """);
 
+    /// <summary>Lifetime 111174: nothing shows the rollback, and a catch-up from the vault would outrank the third region.</summary>
+    [Fact]
+    public Task The_third_region_is_mounted_before_a_recovery_that_the_operator_declares() => RunAsync("""
+        node
+        join ann Listing
+        snapshot
+        add ann Listing 1
+        backup
+        add ann Listing 1
+        regions Old Old Unmounted
+        lose-data-folder
+        recover Offline
+        """);
+
     [Fact]
     public Task A_restore_without_a_pack_reports_its_period_and_the_doctor_ends_it() => RunAsync("""
         node

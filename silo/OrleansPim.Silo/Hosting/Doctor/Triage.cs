@@ -46,6 +46,11 @@ internal sealed class Triage
     private string UndetectedCopies => "Copies of regions from one moment cannot be recognized if the data folder is as old, or was lost. "
         + $"If you have put back such copies, run `{_lines.Pim("recover begin --hold-all")}{RecoveryKey}` before you start anything.";
 
+    // Once a recovery has continued a ledger from the vault, that ledger outranks the one in a region that returns (rule B6).
+    private string MountAdvice => _found.Those(RegionCondition.Lost).Count > 0
+        ? "A missing region may be newer than the others, so first mount any missing disk. "
+        : string.Empty;
+
     /// <summary>Decides.</summary>
     public static Verdict Decide(Situation found, CommandLines lines) =>
         new Triage(found, lines).Decide() with { Observations = Observations.Of(found) };
@@ -344,7 +349,7 @@ internal sealed class Triage
         VerdictKind.LiftHolds, $"{cause} Subscribers who may lack changes are on hold.", [Stop, .. Recover()])
     {
         Safer = "First look for newer copies of the regions. If you find a quorum of them, stop all processes and put those in place: no data is lost. "
-            + (_found.Those(RegionCondition.Lost).Count > 0 ? "A missing region may be newer too, so mount any missing disk. " : string.Empty)
+            + MountAdvice
             + UndetectedCopies,
         Loses = StepLoss.NewerThanRegions,
         Loss = NewerThanRegions,
@@ -361,7 +366,7 @@ internal sealed class Triage
             $"These regions have no vote: {Names(regions)}. The service continues, and refills them from the others.",
             [.. CreateLost(), Start, .. ordered, new("Follow the rebuild:", "pim status")])
         {
-            Safer = UndetectedCopies,
+            Safer = MountAdvice + UndetectedCopies,
             Loses = keys.Length == 0 ? StepLoss.Nothing : StepLoss.NewerThanRegions,
             Loss = keys.Length == 0 ? "No data." : $"The last copy of any changes under integrity key {keys}. Copy that region first: the key may turn up.",
         };
