@@ -64,9 +64,10 @@ internal static class RecycledNumbers
             if (generation > 1 && account.Generation != generation)
                 continue;
 
-            // A deleted account may have reclaimed its number from a later one.
+            // A deleted account may have reclaimed its number from a later deleted one, even if a recovery has lost that entry of the later one.
             var hasNumber = Has(account, number);
-            if (!hasNumber && found.Owner is { IsErased: false })
+            var mayDisplace = hasNumber && account.DeletedAt is null;
+            if (found.Owner is { IsErased: false } && !mayDisplace)
                 continue;
             found = found with { Owner = hasNumber ? account : null, Latest = account };
 

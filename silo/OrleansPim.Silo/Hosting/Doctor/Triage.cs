@@ -48,7 +48,7 @@ internal sealed class Triage
 
     // Once a recovery has continued a ledger from the vault, that ledger outranks the one in a region that returns (rule B6).
     private string MountAdvice => _found.Those(RegionCondition.Lost).Count > 0
-        ? "A missing region may be newer than the others, so first mount any missing disk. "
+        ? "A missing region may be newer than the others. If its disk still exists, first stop all processes, mount it, and check again. "
         : string.Empty;
 
     /// <summary>Decides.</summary>

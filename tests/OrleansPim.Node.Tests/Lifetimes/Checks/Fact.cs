@@ -30,6 +30,9 @@ internal sealed class Fact(string account, string key)
     /// <summary>Whether a disaster has struck while no survivor was known to have the newest value.</summary>
     public bool WasUnprotected { get; private set; }
 
+    /// <summary>When the newest acknowledged change was made; <see langword="null"/> if there is none.</summary>
+    public DateTimeOffset? LastAcknowledgedAt => _history.Max(entry => entry.AcknowledgedAt);
+
     /// <summary>All values that a person has entered.</summary>
     public IReadOnlyList<Value> Entered => _entered;
 
@@ -73,8 +76,10 @@ internal sealed class Fact(string account, string key)
     public void FallBackTo(int floor)
     {
         WasUnprotected |= floor < Count - 1;
-        Floor = Math.Min(Floor, floor);
+        LowerFloor(floor);
     }
+
+    public void LowerFloor(int floor) => Floor = Math.Min(Floor, floor);
 
     /// <summary>Records what the service has.</summary>
     /// <returns>When the first change that it has lost was acknowledged; <see langword="null"/> if it has lost none.</returns>

@@ -51,7 +51,9 @@ internal sealed class Survivors(IReadOnlyList<Fact> facts)
     public void NoteErasure(string account)
     {
         Vault = new Holdings(facts.Where(fact => fact.Account != account).ToDictionary(fact => fact, Vault.FloorOf));
-        FallBack(facts.Where(fact => fact.Account == account));
+        var all = ListHoldings();
+        foreach (var fact in facts.Where(fact => fact.Account == account))
+            fact.LowerFloor(all.Max(holdings => holdings.FloorOf(fact)));
     }
 
     /// <summary>Records that a copy has replaced the vault.</summary>
@@ -63,15 +65,12 @@ internal sealed class Survivors(IReadOnlyList<Fact> facts)
         if (_regions.Contains(null))
             return;
         Losses++;
-        FallBack(facts);
-    }
-
-    private void FallBack(IEnumerable<Fact> struck)
-    {
-        List<Holdings> all = [Vault, .. Enumerable.Range(0, _regions.Length).Select(OfRegion)];
-        foreach (var fact in struck)
+        var all = ListHoldings();
+        foreach (var fact in facts)
             fact.FallBackTo(all.Max(holdings => holdings.FloorOf(fact)));
     }
+
+    private List<Holdings> ListHoldings() => [Vault, .. Enumerable.Range(0, _regions.Length).Select(OfRegion)];
 
     private void NotePacks(IEnumerable<string> packs)
     {

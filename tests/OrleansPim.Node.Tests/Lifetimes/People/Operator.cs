@@ -134,8 +134,8 @@ internal sealed partial class Operator(Lifetime life)
     // An old region has brought back an account that the vault had erased. Its second deletion is a new change, which a later disaster can take.
     private async Task RunPostponedAsync(string line)
     {
-        var revived = life.Accounts.Find(account => line == $"pim subscriber delete {account.Id}" && !account.Existence.Wanted.Exists);
-        if (revived is null)
+        var revived = life.Accounts.Find(account => line == $"pim subscriber delete {account.Id}");
+        if (revived is null || !MayBeErased(revived.Existence))
         {
             await RunAsync(line);
             return;
@@ -145,6 +145,8 @@ internal sealed partial class Operator(Lifetime life)
         await life.Checker.AuditAsync(revived);
         await RunAsync(line);
         life.Record(revived.Existence, Value.Absent, isAcknowledged: true);
+
+        bool MayBeErased(Fact existence) => !existence.Wanted.Exists && life.Now - existence.LastAcknowledgedAt > TimeSpan.FromDays(30);
     }
 
     // Follows the advice that has a condition which only the operator knows.

@@ -54,6 +54,23 @@ public sealed class NumberChangeTests(RunningNode node) : IClassFixture<RunningN
         Assert.Equal(429, (await billing.SendAsync("PUT", "v1/accounts/next-holder/number", """{"number":"4917012"}""")).Status);
     }
 
+    /// <summary>The last change stands for a recovery that has lost the successor's release of the name.</summary>
+    [Fact]
+    public async Task Deleted_successor_does_not_displace_the_deleted_account_that_reclaimed_its_name()
+    {
+        using var billing = await Billing.AddAsync(node, "reclaiming", share: 5);
+        await billing.Api.ProvisionAsync("zoe", new NewAccount(), Stop);
+        await billing.Api.DeleteAsync("zoe", Stop);
+        await billing.Api.RecycleAsync("zoe", new NewAccount(), Stop);
+        await billing.Api.DeleteAsync("zoe.2", Stop);
+        await billing.Api.ReclaimNumberAsync("zoe", Stop);
+
+        var successor = Client.Operator.Subscriber(SubscriberId.Parse("zoe.2"));
+        await successor.Access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), new SetRecycled(false), Stop);
+
+        Assert.Equal("zoe", (await billing.Api.GetByNumberAsync("zoe", Stop)).Id);
+    }
+
     [Fact]
     public async Task Share_for_a_number_reaches_only_its_present_holder()
     {
