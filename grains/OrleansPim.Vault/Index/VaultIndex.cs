@@ -40,6 +40,9 @@ internal sealed class VaultIndex : IDisposable
     /// <summary>The newest usable pack; <see langword="null"/> if there is none.</summary>
     public Pack? Newest => Packs.Newest;
 
+    /// <summary>The <see cref="PackFooter.CompleteAt"/> of the newest pack; <see langword="null"/> if it has none, or its footer was not read.</summary>
+    public DateTimeOffset? CompleteAt { get; private set; }
+
     /// <summary>The total length of the usable packs, in bytes.</summary>
     public long Length => Packs.Length;
 
@@ -89,6 +92,7 @@ internal sealed class VaultIndex : IDisposable
             _scope.Tips?.Add(pack.Footer);
         _scope.OnPack?.Invoke(pack);
         ReplacedAt = pack.Footer.Replaces is null ? ReplacedAt : pack.Name.Time;
+        CompleteAt = pack.Footer.CompleteAt;
         Packs.Add(pack);
     }
 

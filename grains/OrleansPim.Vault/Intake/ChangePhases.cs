@@ -23,6 +23,9 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
     /// <summary>Called for a ledger whose head shows that the vault has its whole history.</summary>
     public required Action<LedgerId> OnBackedUp { get; init; }
 
+    /// <summary>The time up to which the pieces so far make the vault complete, given whether every changed ledger was read.</summary>
+    public required Func<bool, DateTimeOffset?> FindCompleteAt { get; init; }
+
     /// <summary>Whether the catch-up ended because most reads of a batch failed.</summary>
     public bool HasMetOutage { get; private set; }
 
@@ -39,7 +42,7 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
         List<LedgerId> urgent = [.. byUrgency[true]];
         progress.Run.Continue("Changed subscribers backed up", urgent.Count);
         await TakeAllAsync(urgent, progress.Run, cancellationToken);
-        await FinishAsync(urgent, cancellationToken);
+        await FinishAsync(urgent, areAllExamined: urgent.Count == changes.Count, cancellationToken);
         progress.Run.End();
         var unexamined = await CatchUpAsync([.. byUrgency[false]], limits.StartCatchUp(), cancellationToken);
         if (target.Tips.IsExact || HasMetOutage)
@@ -70,7 +73,7 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
                 break;
         }
 
-        await FinishAsync(ledgers.Take(examined), cancellationToken);
+        await FinishAsync(ledgers.Take(examined), areAllExamined: examined == ledgers.Count, cancellationToken);
         progress.CatchUp.Continue(CatchUpLabel, ledgers.Count - examined);
         return ledgers[examined..];
     }
@@ -111,9 +114,10 @@ internal sealed class ChangePhases(BackupTarget target, HeadWatch heads, SortedD
 
     // The changes count as backed up, or as part of the photo backlog, only when their packs are written.
     // Every run retries the postponed ledgers first, so that they cannot use up the time of the catch-up.
-    private async Task FinishAsync(IEnumerable<LedgerId> ledgers, CancellationToken cancellationToken)
+    private async Task FinishAsync(IEnumerable<LedgerId> ledgers, bool areAllExamined, CancellationToken cancellationToken)
     {
-        await target.Sink.FlushAsync(cancellationToken);
+        var completeAt = FindCompleteAt(areAllExamined && postponed.Count == 0);
+        await target.Sink.FlushAsync(completeAt, cancellationToken);
         foreach (var ledger in ledgers)
         {
             if (postponed.ContainsKey(ledger.Value))

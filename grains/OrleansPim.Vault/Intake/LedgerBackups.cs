@@ -33,6 +33,9 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
     // The ledgers outside the backlog are complete up to this time.
     private DateTimeOffset? _completeAt;
 
+    // Whether the newest pack was written before its run was known to be complete.
+    private bool _isRecordedTimeBehind;
+
     /// <summary>The subscribers whose ledgers do not continue the vault's history.</summary>
     public IReadOnlySet<string> Forked => _forked;
 
@@ -63,17 +66,19 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
             _heads.Expedite(ledger);
         var changes = await ListAsync(target, cancellationToken);
         AddDueChecks(changes);
-        var (unexamined, hasMetOutage) = await TakeChangesAsync(target, changes, limits, postponed, cancellationToken);
+        var (unexamined, hasMetOutage) = await TakeChangesAsync(target, changes, startedAt, limits, postponed, cancellationToken);
         progress.Photos.Continue(PhotosLabel, _backlog.Count);
 
         // The backlog may hold every ledger, and an outage would postpone each of them.
         var hasMorePhotos = false;
+        var othersCompleteAt = postponed.Count == 0 && unexamined.Count == 0 ? startedAt : _completeAt;
         if (!hasMetOutage)
-            hasMorePhotos = await TakeBacklogAsync(target, limits.StartPhotos(), postponed, cancellationToken);
+            hasMorePhotos = await TakeBacklogAsync(target, limits.StartPhotos(), othersCompleteAt, postponed, cancellationToken);
         progress.Photos.Continue(PhotosLabel, _backlog.Count);
 
         if (postponed.Count == 0 && unexamined.Count == 0)
             _completeAt = startedAt;
+        await RecordEndAsync(target.Sink, startedAt, cancellationToken);
         var waiting = _backlog.Waiting.ToList();
         Unfinished = postponed.Keys.Concat(waiting).Concat(unexamined.Select(ledger => ledger.Value)).ToHashSet(StringComparer.Ordinal);
         return new VaultRun(startedAt, changes.Count, target.Sink.Written, postponed)
@@ -120,6 +125,18 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
         return found.Count > 0;
     }
 
+    // The ledgers that are examined last may need no pack. A restore would then report a lag until the next change.
+    private async Task RecordEndAsync(PackSink sink, DateTimeOffset startedAt, CancellationToken cancellationToken)
+    {
+        if (sink.Written > 0)
+            _isRecordedTimeBehind = sink.CompleteAt != startedAt;
+        var isComplete = _backlog.FindEntriesCompleteAt(_completeAt, finished: []) == startedAt;
+        if (!_isRecordedTimeBehind || !isComplete)
+            return;
+        await sink.MarkCompleteAsync(startedAt, cancellationToken);
+        _isRecordedTimeBehind = false;
+    }
+
     private async Task<IReadOnlyList<HeadChange>> ListAsync(BackupTarget target, CancellationToken cancellationToken)
     {
         var copies = (long)target.Tips.Subscribers.Count * target.Regions.Regions.Regions.Count(region => region.Standing.HasVote);
@@ -144,10 +161,15 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
 
     // Runs the first two phases.
     private async Task<(List<LedgerId> Unexamined, bool HasMetOutage)> TakeChangesAsync(
-        BackupTarget target, IReadOnlyList<HeadChange> changes, RunLimits limits, SortedDictionary<string, string> postponed,
+        BackupTarget target, IReadOnlyList<HeadChange> changes, DateTimeOffset startedAt, RunLimits limits, SortedDictionary<string, string> postponed,
         CancellationToken cancellationToken)
     {
-        var phases = new ChangePhases(target, _heads, postponed, progress) { TakeAsync = TakeAsync, OnBackedUp = ledger => _forked.Remove(ledger.Value) };
+        var phases = new ChangePhases(target, _heads, postponed, progress)
+        {
+            TakeAsync = TakeAsync,
+            OnBackedUp = ledger => _forked.Remove(ledger.Value),
+            FindCompleteAt = hasReadAll => _backlog.FindEntriesCompleteAt(hasReadAll ? startedAt : _completeAt, finished: []),
+        };
         var unexamined = await phases.RunAsync(changes, limits, cancellationToken);
         return (unexamined, phases.HasMetOutage);
 
@@ -164,13 +186,14 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
 
     // Returns whether the time was too short.
     private async Task<bool> TakeBacklogAsync(
-        BackupTarget target, Func<bool> isTimeUp, SortedDictionary<string, string> postponed, CancellationToken cancellationToken)
+        BackupTarget target, Func<bool> isTimeUp, DateTimeOffset? othersCompleteAt, SortedDictionary<string, string> postponed,
+        CancellationToken cancellationToken)
     {
         for (var pass = 0; _backlog.Ledgers.Any(ledger => !postponed.ContainsKey(ledger.Value)); pass++)
         {
             if (pass > 0 && isTimeUp())
                 return true;
-            await GiveTurnsAsync(target, isTimeUp, postponed, cancellationToken);
+            await GiveTurnsAsync(target, isTimeUp, othersCompleteAt, postponed, cancellationToken);
         }
 
         return false;
@@ -178,14 +201,16 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
 
     // First turns are short, and further turns run beside them. So neither a video nor a stream of single photos can starve the other.
     private async Task GiveTurnsAsync(
-        BackupTarget target, Func<bool> isTimeUp, SortedDictionary<string, string> postponed, CancellationToken cancellationToken)
+        BackupTarget target, Func<bool> isTimeUp, DateTimeOffset? othersCompleteAt, SortedDictionary<string, string> postponed,
+        CancellationToken cancellationToken)
     {
         var (first, further) = (FindDue(hadTurn: false), FindDue(hadTurn: true));
         var finished = new List<LedgerId>();
         await Task.WhenAll(
             LedgerLoop.BackUpEachAsync(first, (ledger, stop) => TakeAsync(ledger, FirstTurnChunks, stop), cancellationToken),
             LedgerLoop.BackUpEachAsync(further, (ledger, stop) => TakeAsync(ledger, int.MaxValue, stop), cancellationToken));
-        await target.Sink.FlushAsync(cancellationToken);
+        var completeAt = _backlog.FindEntriesCompleteAt(othersCompleteAt, finished);
+        await target.Sink.FlushAsync(completeAt, cancellationToken);
         foreach (var ledger in finished)
         {
             if (_backlog.NeedsCheck(ledger) && _missing.ContainsKey(ledger))

@@ -44,11 +44,16 @@ internal sealed class PhotoBacklog
 
     /// <summary>The time up to which all ledgers are complete; <see langword="null"/> if that is unknown.</summary>
     /// <param name="others">That time for the ledgers outside the backlog.</param>
-    public DateTimeOffset? FindCompleteAt(DateTimeOffset? others)
+    public DateTimeOffset? FindCompleteAt(DateTimeOffset? others) => FindEarliest(_items.Values, others);
+
+    /// <summary>The time up to which the vault has all entries, whether or not their content was checked; <see langword="null"/> if that is unknown.</summary>
+    /// <param name="others">That time for the ledgers that do not wait for photos.</param>
+    /// <param name="finished">The ledgers that no longer wait.</param>
+    public DateTimeOffset? FindEntriesCompleteAt(DateTimeOffset? others, IEnumerable<LedgerId> finished)
     {
-        if (others is null || _items.Values.Any(item => item.CompleteAt is null))
-            return null;
-        return _items.Values.Select(item => item.CompleteAt).Append(others).Min();
+        var done = finished.ToHashSet();
+        var waiting = _items.Where(pair => pair.Value.IsWaiting && !done.Contains(pair.Key));
+        return FindEarliest(waiting.Select(pair => pair.Value), others);
     }
 
     /// <summary>The order of the first turns, or of further ones. Waiting ledgers and checks alternate, so that neither kind holds up the other.</summary>
@@ -58,6 +63,12 @@ internal sealed class PhotoBacklog
         var byKind = queue.ToLookup(pair => pair.Value.IsWaiting, pair => pair.Key);
         var numbered = byKind[true].Index().Concat(byKind[false].Index());
         return [.. numbered.OrderBy(pair => pair.Index).Select(pair => pair.Item)];
+    }
+
+    private static DateTimeOffset? FindEarliest(IEnumerable<Item> items, DateTimeOffset? others)
+    {
+        var times = items.Select(item => item.CompleteAt).Append(others);
+        return times.Contains(null) ? null : times.Min();
     }
 
     private Item FindOrCreate(LedgerId ledger, DateTimeOffset? completeAt) =>

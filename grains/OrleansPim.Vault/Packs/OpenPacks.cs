@@ -33,11 +33,15 @@ internal sealed class OpenPacks(IVaultStore store, Guid deployment, Pack? previo
     }
 
     /// <summary>Writes the photos' pack, or the main one if there are no photos.</summary>
-    /// <inheritdoc cref="PackWriter.WriteAsync"/>
-    public async Task<Pack> WriteNextAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    /// <param name="now">The current time.</param>
+    /// <param name="completeAt">The <see cref="BackupTime.CompleteAt"/> once that pack is written.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="VaultUnavailableException">The pack may or may not have been written.</exception>
+    public async Task<Pack> WriteNextAsync(DateTimeOffset now, DateTimeOffset completeAt, CancellationToken cancellationToken)
     {
         var hasPhotos = !_photos.IsEmpty;
         var next = hasPhotos ? _photos : Main;
+        next.CompleteAt = completeAt;
         var written = await next.WriteAsync(now, cancellationToken);
         _photos = new PackWriter(store, deployment, written, keys);
         if (hasPhotos)

@@ -37,6 +37,9 @@ internal sealed record PackFooter(
     /// <summary>The SHA-256 of all bytes before the footer; <see langword="null"/> in packs of older versions.</summary>
     public BlobHash? Body { get; init; }
 
+    /// <summary>The <see cref="BackupTime.CompleteAt"/> of this pack and its predecessors; <see langword="null"/> in packs of older versions.</summary>
+    public DateTimeOffset? CompleteAt { get; init; }
+
     // The checksum is the first member, so its offset is fixed.
     private static int CheckOffset { get; } = "{\"check\":\"".Length;
 

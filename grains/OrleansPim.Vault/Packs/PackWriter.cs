@@ -46,6 +46,9 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
     /// <summary>The names of packs that may be deleted once this one is there; <see langword="null"/> for none.</summary>
     public IReadOnlyList<string>? Replaces { get; set; }
 
+    /// <inheritdoc cref="PackFooter.CompleteAt"/>
+    public DateTimeOffset? CompleteAt { get; set; }
+
     /// <summary>Whether the pack has reached the given length, or the maximum number of pieces.</summary>
     public bool Exceeds(int length) => _length >= length || _pieces.Count >= MaximumPieces;
 
@@ -121,7 +124,7 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
     {
         if (keys is not null)
             await keys.SaveAsync(now, cancellationToken);
-        var footer = PackFooter.Of(deployment, Previous?.Name.ToString(), now, _pieces, Replaces) with { Body = HashOf(_parts) };
+        var footer = PackFooter.Of(deployment, Previous?.Name.ToString(), now, _pieces, Replaces) with { Body = HashOf(_parts), CompleteAt = CompleteAt };
         var earliest = Previous?.Name.Time.AddMilliseconds(1) ?? DateTimeOffset.MinValue;
         var time = now > earliest ? now : earliest;
 

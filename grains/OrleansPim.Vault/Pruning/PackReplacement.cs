@@ -109,7 +109,7 @@ internal sealed class PackReplacement(PackSurvey survey, PackReader packs, KeyRi
     private async Task WriteNextAsync(CancellationToken cancellationToken)
     {
         await CheckOrderAsync(cancellationToken);
-        _previous = await _open.WriteNextAsync(now, cancellationToken);
+        _previous = await _open.WriteNextAsync(now, BackupTime.RecordedIn(_previous), cancellationToken);
         try
         {
             await packs.VerifyAsync(_previous, cancellationToken);

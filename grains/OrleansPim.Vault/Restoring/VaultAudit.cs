@@ -20,13 +20,14 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
     /// <summary>This many unauthenticated packs are compared with what is restored.</summary>
     private const int MaximumCompared = 20;
 
-    /// <summary>The time of the last usable pack before the first unusable one; <see langword="null"/> if there is no such pack.</summary>
-    public DateTimeOffset? CompleteUntil { get; init; }
+    /// <summary>How recent the restored data is; <see langword="null"/> without an <see cref="AsOf"/>.</summary>
+    public BackupTime? Time { get; init; }
+
+    /// <summary>How recent the usable packs before the first unusable one are; <see langword="null"/> if there is no such pack.</summary>
+    public BackupTime? BeforeGaps { get; init; }
 
     /// <summary>The <see cref="Gaps"/>, and the period that they concern. An account whose newest changes were in a lost pack shows no gap itself.</summary>
-    public IEnumerable<string> Sentences => CompleteUntil is { } time
-        ? Gaps.Append(FormattableString.Invariant($"Any account may lack changes since {time:u}, or from the backup run of that time."))
-        : Gaps;
+    public IEnumerable<string> Sentences => BeforeGaps is { } time ? Gaps.Append(DescribePeriod(time)) : Gaps;
 
     /// <summary>Examines a vault.</summary>
     /// <param name="store">The vault.</param>
@@ -56,9 +57,17 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
         if (newer is not null)
             gaps.Add(newer);
         var unsealed = await VaultInventory.FindUnsealedAsync(store, vault.View.Seals, findings.Unsealed.Select(pack => pack.Pack), cancellationToken);
-        var asOf = await FindNewestBackupAsync(vault, startedAt, cancellationToken) ?? (newest?.Name ?? findings.Newest)?.Time;
+        var (backedUpAt, completeAt) = await FindNewestBackupAsync(vault, startedAt, cancellationToken);
+        var asOf = backedUpAt ?? (newest?.Name ?? findings.Newest)?.Time;
+
+        // The newest footer is damaged, or the clock is behind all packs.
+        completeAt ??= (await ReadTimeAsync(vault, asOf ?? startedAt, cancellationToken))?.CompleteAt;
         var lost = findings.Unusable.Concat(missing.Select(name => $"{name}"));
-        return new VaultAudit(asOf, gaps, unsealed) { CompleteUntil = gaps.Count > 0 ? await FindLastBeforeAsync(vault, lost, cancellationToken) : null };
+        return new VaultAudit(asOf, gaps, unsealed)
+        {
+            Time = asOf is { } time ? new BackupTime(time, completeAt ?? BackupTime.Never) : null,
+            BeforeGaps = gaps.Count > 0 ? await FindLastBeforeAsync(vault, lost, cancellationToken) : null,
+        };
     }
 
     /// <summary>Adds the gaps that only another process of the restore has seen.</summary>
@@ -76,10 +85,26 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
         return this with { Gaps = gaps };
     }
 
-    private static async Task<DateTimeOffset?> FindLastBeforeAsync(VaultReader vault, IEnumerable<string> packs, CancellationToken cancellationToken)
+    private static string DescribePeriod(BackupTime time)
+    {
+        var period = FormattableString.Invariant($"Any account may lack changes since {time.AsOf:u}, or from the backup run of that time.");
+        return time.CompleteAt == BackupTime.Never ? $"{period} That may be the first run, which copies changes of any age." : period;
+    }
+
+    private static async Task<BackupTime?> FindLastBeforeAsync(VaultReader vault, IEnumerable<string> packs, CancellationToken cancellationToken)
     {
         var first = packs.Min(pack => PackName.TryParse(pack, out var name) ? name.Time : (DateTimeOffset?)null);
-        return first is { } time ? (await ListBackwardsAsync(vault, time, cancellationToken).FirstOrDefaultAsync(cancellationToken))?.Name.Time : null;
+        return first is { } time ? await ReadTimeAsync(vault, time, cancellationToken) : null;
+    }
+
+    // Returns null if there is no usable pack up to that time.
+    private static async Task<BackupTime?> ReadTimeAsync(VaultReader vault, DateTimeOffset until, CancellationToken cancellationToken)
+    {
+        var packs = await ListBackwardsAsync(vault, until, cancellationToken).Take(BackupTime.MaximumFooters).ToListAsync(cancellationToken);
+        if (packs is not [var newest, ..])
+            return null;
+        var intact = await BackupTime.OpenNewestAsync(vault.Packs, vault.View.Seals, packs, cancellationToken);
+        return new BackupTime(newest.Name.Time, BackupTime.CompleteAtOf(intact));
     }
 
     // The usable packs up to a time, newest first.
@@ -96,14 +121,18 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
     }
 
     // A pruning's packs are no backups. Only its last pack says so; those before it have no entries, and only states that are old.
-    private static async Task<DateTimeOffset?> FindNewestBackupAsync(VaultReader vault, DateTimeOffset until, CancellationToken cancellationToken)
+    private static async Task<(DateTimeOffset? BackedUpAt, DateTimeOffset? CompleteAt)> FindNewestBackupAsync(
+        VaultReader vault, DateTimeOffset until, CancellationToken cancellationToken)
     {
+        DateTimeOffset? completeAt = null;
         var (isOfPruning, newestState) = (false, (DateTimeOffset?)null);
         await foreach (var pack in ListBackwardsAsync(vault, until, cancellationToken))
         {
             try
             {
-                var footer = (await vault.Packs.OpenAsync(new VaultFile(pack.Name.Path, pack.Length), vault.View.Seals, cancellationToken)).Footer;
+                var opened = await vault.Packs.OpenAsync(new VaultFile(pack.Name.Path, pack.Length), vault.View.Seals, cancellationToken);
+                var footer = opened.Footer;
+                completeAt ??= BackupTime.CompleteAtOf(opened);
                 isOfPruning = footer.Replaces is not null || (isOfPruning && !footer.Pieces.Any(piece => IsBackup(piece, pack.Name.Time)));
                 newestState = footer.Pieces.Select(piece => piece.LastTime).Append(newestState).Max();
             }
@@ -113,10 +142,10 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
             }
 
             if (!isOfPruning)
-                return pack.Name.Time;
+                return (pack.Name.Time, completeAt);
         }
 
-        return newestState;
+        return (newestState, completeAt);
 
         static bool IsBackup(PackPiece piece, DateTimeOffset writtenAt) =>
             piece.Kind is PieceKind.Entries or PieceKind.Fork || (piece.LastTime is { } time && time > writtenAt.AddDays(-1));

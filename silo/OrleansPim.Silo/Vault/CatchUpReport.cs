@@ -69,8 +69,11 @@ internal sealed class CatchUpReport(TextWriter console)
         var names = string.Join(", ", _named.Order(StringComparer.Ordinal).Concat(_restored > _named.Count ? ["..."] : []));
         _console.WriteLine($"{DescribeProgress()} Continued from it: {Count(_continued)}. Only the vault had: {Count(_restored)}"
             + (_restored > 0 ? $" ({names})." : "."));
-        if (audit.AsOf is { } asOf)
-            _console.WriteLine(FormattableString.Invariant($"The changes since {asOf:u}, the time of the newest backup, are lost unless a region had them."));
+        if (audit.Time is not { } time)
+            return;
+        _console.WriteLine(FormattableString.Invariant($"The changes since {time.AsOf:u} are lost unless a region had them."));
+        if (time.Warning is { } warning)
+            _console.WriteLine(warning);
     }
 
     private static string Count(long number) => number.ToString("N0", CultureInfo.InvariantCulture);

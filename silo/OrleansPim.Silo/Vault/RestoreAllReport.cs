@@ -125,7 +125,7 @@ internal sealed class RestoreAllReport(TextWriter console)
     /// <summary>Says what was restored, as of when, and what became of shares, links, operators and the audit log.</summary>
     public async Task TellEndAsync(RestoreState state, RestoreShard shard, VaultAudit audit, int forks, IReadOnlyList<string> details)
     {
-        var (all, asOf) = (state.Current.Subscribers, FormattableString.Invariant($"Restored as of {audit.AsOf:u}, the time of the newest usable pack."));
+        var (all, asOf) = (state.Current.Subscribers, FormattableString.Invariant($"Restored as of {audit.Time?.AsOf:u}."));
         string?[] lines =
         [
             UnsealedFiles.Describe(audit.Unsealed),
@@ -135,6 +135,7 @@ internal sealed class RestoreAllReport(TextWriter console)
                 ? $"{Count(all)} {(all == 1 ? "subscriber" : "subscribers")} restored. Start the node unless it is running. Devices keep their existing passwords."
                 : DescribeUnfinished(state, shard),
             asOf,
+            audit.Time?.Warning,
             .. details,
         ];
         foreach (var line in lines.OfType<string>())

@@ -183,6 +183,16 @@ public sealed class LifetimeRegressionTests
         undelete ann
         """);
 
+    /// <summary>Lifetime 111200: neither a device nor the data folder reveals the loss, so no command names the account.</summary>
+    [Fact]
+    public Task The_reported_period_of_a_loss_includes_the_photos_that_lag() => RunAsync("""
+        cluster
+        join ann Mirror
+        lag-photos
+        regions Lost Lost Lost
+        recover Offline
+        """);
+
     [Theory, InlineData("regions Lost Lost Lost"), InlineData("kill 1\nbackup\nregions Lost Lost Lost"), InlineData("prune\nregions Lost Lost Lost")]
     public Task Contacts_of_others_survive_while_photos_lag(string disasters) => RunAsync($"""
         node

@@ -140,6 +140,51 @@ public sealed class CatchUpTests : IDisposable
     });
 
     [Theory, InlineData(false), InlineData(true)]
+    public Task The_reported_time_waits_for_ledgers_that_are_unexamined_or_unreadable(bool isUnreadable) => LiveAsync(async () =>
+    {
+        var before = (await _aged.Vault.AuditAsync()).Time!.AsOf;
+        _aged.Kept.Reopen();
+        await _aged.Cluster.DriveAsync(Eve.World.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
+        foreach (var store in _aged.Cluster.Faults)
+            store.FailsRead = key => isUnreadable && key.Value == $"{LedgerKeys.HeadPrefix}eve";
+        var isUnchanged = new List<bool>();
+        await RunAsync();
+
+        for (var run = 0; run < 3; run++)
+        {
+            await _aged.Ann.ChangeAsync($"friend{run}");
+            await RunAsync();
+            isUnchanged.Add((await _aged.Vault.AuditAsync()).Time!.AsOf == before);
+        }
+
+        Assert.Equal([true, isUnreadable, isUnreadable], isUnchanged);
+    });
+
+    [Fact]
+    public Task The_end_of_a_catch_up_without_changes_is_recorded_once() => LiveAsync(async () =>
+    {
+        _aged.Kept.Reopen();
+        await RunAsync();
+        await _aged.Ann.ChangeAsync("during the catch-up");
+        var last = await RunAsync();
+        while (!last.IsComplete)
+            last = await RunAsync();
+
+        var idle = await RunAsync();
+
+        var time = (await _aged.Vault.AuditAsync()).Time!;
+        Assert.Equal((last.StartedAt, null, 0), (time.AsOf, time.Warning, idle.Packs));
+        Assert.Empty((await _aged.Vault.ReadIndexAsync()).Packs[^1].Footer.Pieces);
+        await _aged.PassAsync(days: 2);
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _aged.PassAsync(days: 1);
+        await _aged.PruneAsync();
+        Assert.Empty((await _aged.Vault.AuditAsync()).Gaps);
+        var restored = await new RestoredRegions(_aged.Vault.Store).RunAsync();
+        Assert.Equal(await _aged.Ann.ReadContentsAsync(), await restored.ReadContentsAsync());
+    });
+
+    [Theory, InlineData(false), InlineData(true)]
     public Task An_outage_ends_the_catch_up_and_leaves_most_ledgers_to_later_runs(bool checksContent) => LiveAsync(async () =>
     {
         foreach (var number in Enumerable.Range(0, 300))

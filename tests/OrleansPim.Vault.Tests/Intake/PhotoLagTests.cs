@@ -137,6 +137,60 @@ public sealed class PhotoLagTests : IDisposable
         Assert.Equal(await Bob.ReadContentsAsync(), await new VaultedSubscriber(regions.Cluster, _aged.Vault.Store, "bob").ReadContentsAsync());
     });
 
+    /// <summary>Lifetime 111200.</summary>
+    [Theory, InlineData("run"), InlineData("restart"), InlineData("pruning")]
+    public Task The_reported_time_is_from_before_the_waiting_photos(string then) => LagAsync(async () =>
+    {
+        await Bob.ChangeAsync("a year ago");
+        await RunAsync();
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        var finished = await RunAsync();
+        await _aged.Ann.PutVideoAsync("video.mp4", Chunks);
+        await Bob.ChangeAsync("friend");
+        await RunAsync();
+        if (then == "restart")
+            _aged.Kept.Reopen();
+        await Bob.ChangeAsync("last friend");
+        await RunAsync();
+        if (then == "pruning")
+            await _aged.PruneAsync();
+
+        var lagging = (await _aged.Vault.AuditAsync()).Time!;
+
+        var newest = (await _aged.Vault.ReadIndexAsync()).Packs[^1];
+        Assert.Equal(then == "pruning", newest.Footer.Replaces is not null);
+        Assert.Equal(finished.StartedAt, lagging.AsOf);
+        Assert.StartsWith("Newer packs were written until", lagging.Warning, StringComparison.Ordinal);
+    }, hasVideo: false);
+
+    [Fact]
+    public Task Only_the_pack_with_the_entries_ends_the_reported_lag() => LagAsync(async () =>
+    {
+        var before = (await _aged.Vault.AuditAsync()).Time!.AsOf;
+        var run = await RunAsync();
+        while (run.Waiting > 0)
+            run = await RunAsync();
+
+        var time = (await _aged.Vault.AuditAsync()).Time!;
+
+        var packs = (await _aged.Vault.ReadIndexAsync()).Packs;
+        Assert.Equal((run.StartedAt, null), (time.AsOf, time.Warning));
+        Assert.Contains(packs[^2].Footer.Pieces, IsPhoto);
+        Assert.Equal(before, packs[^2].Footer.CompleteAt);
+    });
+
+    [Fact]
+    public Task An_unfinished_first_backup_is_reported() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.Cluster.DriveAsync(_aged.Ann.World.ProvisionAsync());
+        await _aged.Ann.PutVideoAsync("video.mp4", Chunks);
+        await RunAsync();
+
+        var time = (await _aged.Vault.AuditAsync()).Time!;
+
+        Assert.StartsWith("No readable pack records a finished backup run", time.Warning, StringComparison.Ordinal);
+    });
+
     [Fact]
     public Task Photos_have_packs_of_their_own_which_precede_the_entries() => LagAsync(async () =>
     {

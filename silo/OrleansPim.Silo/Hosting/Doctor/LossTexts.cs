@@ -24,6 +24,10 @@ internal static class LossTexts
         var since = hasBackups ? FormattableString.Invariant($" since {vault.BackedUpAt:u}") : string.Empty;
         var isGone = hadVault && vault.Condition == VaultCondition.Missing;
         var warning = isGone ? " The vault may have them, but is gone too: first mount its disk, or put it back." : string.Empty;
-        return $"The changes{since} that the remaining regions lack.{warning} {Devices} {LaterHolds}";
+        var lag = hasBackups ? TimeWarningOf(vault) : string.Empty;
+        return $"The changes{since} that the remaining regions lack.{lag}{warning} {Devices} {LaterHolds}";
     }
+
+    /// <summary>The sentence that follows the time of the backup, with a space before it; usually empty.</summary>
+    public static string TimeWarningOf(VaultEvidence vault) => vault.TimeWarning is { } warning ? $" {warning}" : string.Empty;
 }

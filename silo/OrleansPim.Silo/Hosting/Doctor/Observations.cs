@@ -31,6 +31,7 @@ internal static class Observations
     private static string Of(VaultEvidence vault) => vault.Condition switch
     {
         VaultCondition.HasBackups => $"The vault {vault.Place} contains subscribers as of {vault.BackedUpAt:u}."
+            + LossTexts.TimeWarningOf(vault)
             + (vault.IsLocked ? " Its keys need the recovery key." : null),
         VaultCondition.Missing => $"The vault {vault.Place} is missing or empty.",
         VaultCondition.Unused => $"The vault {vault.Place} has no subscriber.",

@@ -167,8 +167,11 @@ internal sealed record FolderEvidence(string Path, bool HasServed)
 /// <param name="Detail">The failure, or what is lost.</param>
 internal sealed record VaultEvidence(string Place, VaultCondition Condition, string Detail = "")
 {
-    /// <summary>The time of a backup, usually the newest; <see langword="null"/> without backups.</summary>
+    /// <summary>The time of a finished backup, usually the newest; <see langword="null"/> without backups.</summary>
     public DateTimeOffset? BackedUpAt { get; init; }
+
+    /// <summary>Says that a later backup had not finished, or that none had; otherwise <see langword="null"/>.</summary>
+    public string? TimeWarning { get; init; }
 
     /// <summary>The deployment that it belongs to; <see langword="null"/> if there is no vault.</summary>
     public Guid? Deployment { get; init; }

@@ -131,7 +131,7 @@ internal sealed class Triage
         {
             Safer = LossTexts.RegionsFirst,
             Loses = StepLoss.NewerThanBackup,
-            Loss = $"The changes since {Vault.BackedUpAt:u}. {LossTexts.Devices}",
+            Loss = $"The changes since {Vault.BackedUpAt:u}.{LossTexts.TimeWarningOf(Vault)} {LossTexts.Devices}",
         },
         VaultCondition.Unreachable => UnusableVault("No region has data, and the vault may contain subscribers."),
         VaultCondition.Unnamed when _found.Folder.HasServed => UnusableVault("All regions are lost, and the vault may contain subscribers."),

@@ -4,12 +4,13 @@ using OrleansPim.Silo.Vault;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Recovery;
+using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Secrets;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Hosting.Doctor;
 
-/// <summary>Reads the vault's identity, its secrets and the names of its newest packs. It opens no backup.</summary>
+/// <summary>Reads the vault's identity, its secrets, and the names and one footer of its newest packs. It reads no subscriber's data.</summary>
 internal sealed class VaultSurvey(NodeSettings settings, TimeProvider time)
 {
     /// <summary>The most names of packs that are read. If there are more, an earlier time is reported, which only overstates a loss.</summary>
@@ -44,8 +45,8 @@ internal sealed class VaultSurvey(NodeSettings settings, TimeProvider time)
     {
         var evidence = await LostPacks.FindAsync(vault, cancellationToken) is { } lost
             ? new VaultEvidence(vault.Place, VaultCondition.LostPacks, lost)
-            : await FindNewestAsync(vault, cancellationToken) is { } newest
-                ? new VaultEvidence(vault.Place, VaultCondition.HasBackups) { BackedUpAt = newest }
+            : await FindTimeAsync(vault, cancellationToken) is { } backup
+                ? new VaultEvidence(vault.Place, VaultCondition.HasBackups) { BackedUpAt = backup.AsOf, TimeWarning = backup.Warning }
                 : new VaultEvidence(vault.Place, VaultCondition.Unused);
         try
         {
@@ -84,17 +85,33 @@ internal sealed class VaultSurvey(NodeSettings settings, TimeProvider time)
         Regions = keys.RegionLists is [var newest, ..] ? newest.Regions : [],
     };
 
-    private async Task<DateTimeOffset?> FindNewestAsync(LockedVault vault, CancellationToken cancellationToken)
+    private async Task<BackupTime?> FindTimeAsync(LockedVault vault, CancellationToken cancellationToken)
     {
         if (!await PackFiles.AnyAsync(vault, cancellationToken))
             return null;
         foreach (var start in Periods.Select(period => PackName.PlaceOf(time.GetUtcNow() - period)).Append(PackFiles.StartOf(DateOnly.MinValue)))
         {
             var packs = vault.ListAfterAsync(PackName.Folder, start, cancellationToken).Select(PackFiles.TryParse).OfType<Pack>();
-            if (await packs.Take(MaximumPacks).LastOrDefaultAsync(cancellationToken) is { } pack)
-                return pack.Name.Time;
+            var newestFirst = await packs.Take(MaximumPacks).TakeLast(BackupTime.MaximumFooters).Reverse().ToListAsync(cancellationToken);
+            if (newestFirst is [var newest, ..])
+                return new BackupTime(newest.Name.Time, await ReadCompleteAtAsync(vault, newestFirst, cancellationToken));
         }
 
         throw new VaultUnavailableException($"The packs of the vault {vault.Place} disappeared while they were listed.");
+    }
+
+    // The seals may need the recovery key, so the footers are no more authenticated than the names.
+    // One footer that cannot be read must not make the vault seem unusable. The warning of BackupTime.Never reports it.
+    private static async Task<DateTimeOffset> ReadCompleteAtAsync(LockedVault vault, List<Pack> newestFirst, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var intact = await BackupTime.OpenNewestAsync(new PackReader(vault), VaultSeals.None, newestFirst, cancellationToken);
+            return BackupTime.CompleteAtOf(intact);
+        }
+        catch (Exception exception) when (exception is VaultRefusedException or VaultUnavailableException)
+        {
+            return BackupTime.Never;
+        }
     }
 }

@@ -45,7 +45,9 @@ internal sealed partial class LossReports
         {
             var printed = string.Join('\n', _printed.Where(output => output.At >= seenAt).Select(output => output.Text));
             var starts = PeriodPattern().Matches(printed).Select(match => DateTimeOffset.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture)).ToList();
-            var isNamed = Regex.IsMatch(printed, $@"\b{Regex.Escape(fact.Account)}\b");
+
+            // The status names the account of the last restore test, which reports no loss.
+            var isNamed = Regex.IsMatch(printed, $@"(?<!Last restore test: )\b{Regex.Escape(fact.Account)}\b");
             var isInPeriod = starts.Exists(start => start - Tolerance <= acknowledgedAt);
             if (!isNamed && !isInPeriod)
                 throw new Violation(Rule.HonestReport, $"{fact} has lost a change of {acknowledgedAt:u}, and no command reported the account or that time.");

@@ -10,6 +10,7 @@ internal static class PhotoLagSteps
     private const string CatchUpVerb = "catch-up";
     private const int Photos = 4;
 
+    private static readonly TimeSpan Lag = TimeSpan.FromSeconds(5);
     private static readonly string[][] Sequels = [["kill 4", CatchUpVerb], ["prune", CatchUpVerb], ["regions Lost Lost Lost"]];
 
     public static IReadOnlyList<StepKind> All { get; } =
@@ -44,6 +45,8 @@ internal static class PhotoLagSteps
             await life.Checker.SyncAsync(device);
         }
 
+        // The time of the newest pack must not pass for that of the photos.
+        life.Service.Clock.Skip(Lag);
         var state = await life.Service.BackUpOnePhotoAsync();
         life.Log($"Accounts that wait for their photos: {state.Waiting}. {state.Error}");
         if (state is { Error: null, Postponed.Count: 0, Forked.Count: 0, Damaged.Count: 0, Unchecked: 0 })
