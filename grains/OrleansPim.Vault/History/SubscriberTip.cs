@@ -91,6 +91,7 @@ internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> 
     /// <param name="cuts">The sequences after which detached entries are not merged. It grows if the tip lands inside a merged run.</param>
     public void Add(PackPiece piece, DateTimeOffset writtenAt, HashSet<(LedgerId, long)> cuts)
     {
+        var mayHaveEnded = DeletedAt is not null && !IsEnded;
         var (effect, end) = (Apply(piece, writtenAt), new EntryChain(piece.Last, piece.LastHash ?? default));
         Pieces++;
         EntryBytes += piece.Kind == PieceKind.Content ? 0 : piece.Length;
@@ -107,6 +108,10 @@ internal sealed class SubscriberTip(LedgerId subscriber, ScratchList<ChunkLink> 
                 break;
             case PieceEffect.Accepted:
                 (_detached, Farthest) = (null, null);
+
+                // The deleted account's end may be in a damaged pack. If a run still has that end, restores and prunings discard the earlier chunks.
+                if (mayHaveEnded)
+                    (_newestChunk, Chunks) = (-1, 0);
                 break;
             case PieceEffect.Ended:
                 (_detached, _newestChunk, Chunks, Keys, Pieces) = (null, -1, 0, [], 0);

@@ -22,8 +22,8 @@ public sealed class SubscriberTipTests
             var random = new Random(seed);
             var pieces = NewPieces(random);
             var history = new VaultHistory(Ann);
-            pieces.ForEach(piece => history.Add(new StoredPiece(Pack, piece)));
-            AssertSame(history, Fold(pieces, ref repeated).Of(Ann), seed);
+            var doubtful = AddAll(history, pieces);
+            AssertSame(history, doubtful, Fold(pieces, ref repeated).Of(Ann), seed);
 
             var (covered, tips) = (random.Next(pieces.Count), new VaultTips());
             var saved = JsonSerializer.SerializeToUtf8Bytes(Fold(pieces[..covered], ref repeated).Of(Ann).Save(), VaultJson.Options);
@@ -31,7 +31,7 @@ public sealed class SubscriberTipTests
             tips.Add(PackFooter.Omitted with { Pieces = pieces[covered..] });
             if (!tips.IsExact)
                 continue;
-            AssertSame(history, tips.Of(Ann), seed);
+            AssertSame(history, doubtful, tips.Of(Ann), seed);
             resumed++;
         }
 
@@ -74,15 +74,32 @@ public sealed class SubscriberTipTests
         }
     }
 
-    private static void AssertSame(VaultHistory history, SubscriberTip tip, int seed)
+    // Returns the chunks that a backup must not rely on, because their copies precede a fork that was accepted in place of a deleted account.
+    private static HashSet<BlobHash> AddAll(VaultHistory history, List<PackPiece> pieces)
     {
-        var chunks = history.Content.Where(chunk => !history.EndedKeys.Contains(chunk.Value.Piece.Key)).Select(chunk => chunk.Key).ToList();
+        var doubtful = new HashSet<BlobHash>();
+        foreach (var piece in pieces)
+        {
+            if (piece.Kind == PieceKind.Accepted && history is { DeletedAt: not null, IsEnded: false })
+                doubtful.UnionWith(history.Content.Keys);
+            if (piece is { Kind: PieceKind.Content, LastHash: null } && !history.EndedKeys.Contains(piece.Key))
+                doubtful.Remove(piece.Sha256);
+            history.Add(new StoredPiece(Pack, piece));
+        }
+
+        return doubtful;
+    }
+
+    private static void AssertSame(VaultHistory history, HashSet<BlobHash> doubtful, SubscriberTip tip, int seed)
+    {
+        var usable = history.Content.Where(chunk => !history.EndedKeys.Contains(chunk.Value.Piece.Key));
+        var chunks = usable.Select(chunk => chunk.Key).Except(doubtful).ToList();
         Assert.Equal(
             (seed, history.Tip, history.ForkTip, history.Acceptance, history.IsEnded, history.DeletedAt, chunks.Count),
             (seed, tip.Tip, tip.ForkTip, tip.Acceptance, tip.IsEnded, tip.DeletedAt, tip.ReadChunks().Count));
         Assert.Equal(history.EndedKeys.Distinct(), tip.EndedKeys);
         Assert.Subset(tip.ReadChunks(), chunks.ToHashSet());
-        Assert.All(history.Pieces.Concat(history.Others).Concat(chunks.Select(chunk => history.Content[chunk])),
+        Assert.All(history.Pieces.Concat(history.Others).Concat(usable.Select(chunk => chunk.Value)),
             stored => Assert.Contains(stored.Piece.Key, tip.Keys));
     }
 

@@ -299,6 +299,31 @@ public sealed class AccountEndingTests : IDisposable
         Assert.Equal(await ann.ReadContentsAsync(), await restored.ReadContentsAsync());
     });
 
+    /// <summary>Seed 2003220007: the backup cannot see the end, and the restore can.</summary>
+    [Fact]
+    public Task A_new_life_that_is_accepted_as_a_fork_relies_on_no_photo_of_the_ended_account() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        await PassAsync(days: 35);
+        var end = (await _vault.ReadIndexAsync()).Newest!.Name.Path;
+        var ann = RestoreAsOlderVersion();
+        var clock = ann.World.Cluster.Time;
+        clock.Advance(Time.GetUtcNow().AddDays(1) - clock.GetUtcNow());
+        await ann.World.ProvisionAsync();
+        var store = new WatchedVault(_vault.Store) { IsUnreadable = name => name == end };
+        await using var writer = await VaultWriter.OpenAsync(ann.World.Ledger.Settings, store, VaultSample.Deployment, Stop);
+        await writer.RunAsync(new Dictionary<string, byte[]>(), Stop);
+        Assert.True(await writer.AcceptAsync(new LedgerId("ann"), "added again", Stop));
+
+        await ann.PutPhotoAsync();
+        await writer.RunAsync(new Dictionary<string, byte[]>(), Stop);
+
+        var regions = new RestoredRegions(_vault.Store);
+        var restored = await regions.RunAsync();
+        Assert.True(regions.Lacks.Count == 0, string.Join(' ', regions.Lacks));
+        Assert.Equal(await ann.ReadContentsAsync(), await restored.ReadContentsAsync());
+    });
+
     [Fact]
     public Task A_new_life_that_cannot_be_read_does_not_get_another_key_in_each_run() => GrainScheduler.RunAsync(async () =>
     {
