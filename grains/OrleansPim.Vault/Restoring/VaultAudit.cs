@@ -63,11 +63,12 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
         // The newest footer is damaged, or the clock is behind all packs.
         completeAt ??= (await ReadTimeAsync(vault, asOf ?? startedAt, cancellationToken))?.CompleteAt;
         var lost = findings.Unusable.Concat(missing.Select(name => $"{name}"));
-        return new VaultAudit(asOf, gaps, unsealed)
-        {
-            Time = asOf is { } time ? new BackupTime(time, completeAt ?? BackupTime.Never) : null,
-            BeforeGaps = gaps.Count > 0 ? await FindLastBeforeAsync(vault, lost, cancellationToken) : null,
-        };
+        var time = asOf is { } newestAt ? new BackupTime(newestAt, completeAt ?? BackupTime.Never) : null;
+        var audit = new VaultAudit(asOf, gaps, unsealed) { Time = time };
+        if (gaps.Count == 0)
+            return audit;
+        var beforeGaps = await FindLastBeforeAsync(vault, lost, cancellationToken);
+        return audit with { BeforeGaps = beforeGaps };
     }
 
     /// <summary>Adds the gaps that only another process of the restore has seen.</summary>
@@ -94,7 +95,9 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
     private static async Task<BackupTime?> FindLastBeforeAsync(VaultReader vault, IEnumerable<string> packs, CancellationToken cancellationToken)
     {
         var first = packs.Min(pack => PackName.TryParse(pack, out var name) ? name.Time : (DateTimeOffset?)null);
-        return first is { } time ? await ReadTimeAsync(vault, time, cancellationToken) : null;
+        if (first is not { } time)
+            return null;
+        return await ReadTimeAsync(vault, time, cancellationToken);
     }
 
     // Returns null if there is no usable pack up to that time.
