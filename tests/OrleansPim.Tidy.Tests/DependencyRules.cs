@@ -60,7 +60,7 @@ public sealed class DependencyRules
     private static bool Mentions(SourceFile file, HashSet<string> names) => file.Nodes<SimpleNameSyntax>().Any(name => names.Contains(name.Identifier.Text));
 
     private static JsonObject ReadLock(Project project) =>
-        JsonNode.Parse(Repository.Read($"{FolderOf(project)}packages.lock.json"))!["dependencies"]!["net10.0"]!.AsObject();
+        JsonNode.Parse(Repository.Read($"{FolderOf(project)}packages.lock.json"))!["dependencies"]!["net11.0"]!.AsObject();
 
     private static IEnumerable<string> FindOnlyPinned(JsonObject packages) =>
         from package in packages

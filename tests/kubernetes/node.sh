@@ -1,6 +1,6 @@
 # Functions that add a node to the control plane: a container runtime, a kubelet, DNS, network policies, storage accounts and Prometheus.
 RUNTIME=$REPO/.ci/bin/container-runtime
-BUILD=bin/${PIM_CONFIGURATION:-Debug}/net10.0
+BUILD=bin/${PIM_CONFIGURATION:-Debug}/net11.0
 ACCOUNTS=(alpha beta gamma vault)
 export LD_LIBRARY_PATH=$RUNTIME/usr/lib/x86_64-linux-gnu
 

@@ -1,6 +1,4 @@
-using System.Globalization;
 using CsvHelper;
-using CsvHelper.Configuration;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
@@ -131,21 +129,26 @@ internal sealed class ListTable
     private static IEnumerable<Row> Rows(string text, char delimiter)
     {
         var isMisquoted = false;
-        var configuration = new CsvConfiguration(CultureInfo.InvariantCulture)
+        var options = new CsvReaderOptions
         {
-            Delimiter = delimiter.ToString(),
-            HasHeaderRecord = false,
-            IgnoreBlankLines = false,
-            BadDataFound = _ => isMisquoted = true,
+            Separator = delimiter,
+            HasHeader = false,
+            TrackLineNumbers = true,
+            OnMalformedRecord = _ => isMisquoted = true,
         };
-        using var reader = new StringReader(text);
-        using var parser = new CsvParser(reader, configuration);
-        for (var line = 1; parser.Read(); (line, isMisquoted) = (parser.RawRow + 1, false))
+        using var reader = CsvReader.FromText(text, options);
+        var hasRow = reader.Read();
+        while (hasRow)
         {
+            var raw = reader.Current.ToString();
+            var hasLines = raw.AsSpan().TrimEnd("\r\n").ContainsAny('\r', '\n');
+            var row = new Row((int)reader.LineNumber, reader.Current.ToArray(), isMisquoted, hasLines, HasEnd: true);
+            isMisquoted = false;
+            hasRow = reader.Read();
+
             // Skips separators, such as lines of dashes.
-            var (cells, raw) = (parser.Record!, parser.RawRecord);
             if (raw.Any(char.IsLetterOrDigit))
-                yield return new Row(line, cells, isMisquoted, HasLines: raw.AsSpan().TrimEnd("\r\n").ContainsAny('\r', '\n'), HasEnd: raw[^1] is '\r' or '\n');
+                yield return row with { HasEnd = hasRow || text[^1] is '\r' or '\n' };
         }
     }
 

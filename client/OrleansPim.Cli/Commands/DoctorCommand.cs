@@ -21,7 +21,8 @@ internal static class DoctorCommand
             var node = NodeProgramPath.Find(parsed.GetValue(program), context.Environment);
             (string Name, string Value)[] settings = [("Pim__Role", "doctor"), .. locations.FindSettingsOf(parsed), .. ReadKey(parsed)];
             if (context.Environment.ShowsProgress)
-                await context.Environment.Error.WriteLineAsync("Reading the regions, the data folder and the vault.").ConfigureAwait(false);
+                await context.Environment.Error.WriteLineAsync(
+                    "Reading the regions, the data folder and the vault.", CancellationToken.None).ConfigureAwait(false);
             return await NodeTask.RunAsync(node, context.IsJson(parsed) ? ["--json"] : [], settings, context.Environment, cancellationToken)
                 .ConfigureAwait(false);
         });

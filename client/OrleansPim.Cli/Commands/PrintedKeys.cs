@@ -15,7 +15,7 @@ internal static class PrintedKeys
         foreach (var path in paths)
         {
             var settings = await File.ReadAllTextAsync(path, cancellationToken).ConfigureAwait(false);
-            await output.WriteAsync(settings).ConfigureAwait(false);
+            await output.WriteAsync(settings, CancellationToken.None).ConfigureAwait(false);
         }
     }
 }

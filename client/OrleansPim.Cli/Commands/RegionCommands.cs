@@ -230,15 +230,15 @@ internal static class SealCommand
 
     private static async Task WarnAsync(CliEnvironment environment, bool asks, CancellationToken cancellationToken)
     {
-        await environment.Error.WriteLineAsync(Warning).ConfigureAwait(false);
+        await environment.Error.WriteLineAsync(Warning, CancellationToken.None).ConfigureAwait(false);
         if (!asks)
             return;
-        await environment.Error.WriteAsync("Seal now? Type yes: ").ConfigureAwait(false);
+        await environment.Error.WriteAsync("Seal now? Type yes: ", CancellationToken.None).ConfigureAwait(false);
         var answer = await environment.Input.ReadLineAsync(cancellationToken).ConfigureAwait(false);
 
         // Scripts that predate this prompt supply no input, and must keep working.
         if (answer is null && !environment.IsInteractive)
-            await environment.Error.WriteLineAsync("no interactive input, continuing.").ConfigureAwait(false);
+            await environment.Error.WriteLineAsync("no interactive input, continuing.", CancellationToken.None).ConfigureAwait(false);
         else if (answer?.Trim().ToUpperInvariant() is not ("YES" or "Y"))
             throw new CliException(ExitCode.Usage, "Nothing was sealed. When you no longer need to roll back, answer yes or pass --yes.");
     }

@@ -47,7 +47,7 @@ internal sealed class ReissueLinksCommand(CliEnvironment environment)
         var text = ListText.Read(parsed.GetRequiredValue(_from), parsed.GetValue(_encoding), environment);
         var list = new CheckedList(ListTable.Find(text.Text, parsed.GetValue(_idColumn)));
         foreach (var mistake in list.Mistakes)
-            await environment.Error.WriteLineAsync(mistake).ConfigureAwait(false);
+            await environment.Error.WriteLineAsync(mistake, CancellationToken.None).ConfigureAwait(false);
         if (list.Count == 0)
             throw new CliException(ExitCode.Usage, "The list contains no subscribers. Nothing was changed.");
         using var secrets = SecretsFile.Open(Path.GetFullPath(parsed.GetRequiredValue(_links), environment.Folder), pages);

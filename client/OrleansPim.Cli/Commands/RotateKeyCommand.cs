@@ -30,7 +30,8 @@ internal static class RotateKeyCommand
                 var (report, error) = (await client.GetKeysAsync(cancellationToken).ConfigureAwait(false), context.Environment.Error);
                 if (report is { Running: true, Unfinished: true } && !parsed.GetValue(photos))
                 {
-                    await error.WriteLineAsync($"The rotation to key {report.ActiveKey} is in progress, so no second one was started. Waiting for it.")
+                    await error.WriteLineAsync(
+                        $"The rotation to key {report.ActiveKey} is in progress, so no second one was started. Waiting for it.", CancellationToken.None)
                         .ConfigureAwait(false);
                 }
                 else
@@ -55,10 +56,10 @@ internal static class RotateKeyCommand
 
     private static async Task ConfirmAsync(CliEnvironment environment, KeysReport report, bool asks, CancellationToken cancellationToken)
     {
-        await environment.Error.WriteLineAsync(DescribeRewrite(report)).ConfigureAwait(false);
+        await environment.Error.WriteLineAsync(DescribeRewrite(report), CancellationToken.None).ConfigureAwait(false);
         if (!asks)
             return;
-        await environment.Error.WriteAsync("Rewrite the photos? Type yes: ").ConfigureAwait(false);
+        await environment.Error.WriteAsync("Rewrite the photos? Type yes: ", CancellationToken.None).ConfigureAwait(false);
         if ((await environment.Input.ReadLineAsync(cancellationToken).ConfigureAwait(false))?.Trim().ToUpperInvariant() is not ("YES" or "Y"))
             throw new CliException(ExitCode.Usage, "Nothing was changed. Answer yes, pass --yes, or leave out --rewrite-photos.");
     }

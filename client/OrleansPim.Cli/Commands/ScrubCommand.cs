@@ -49,11 +49,12 @@ internal static class ScrubCommand
         if (bytes < NotableBytes)
             return;
         await environment.Error.WriteLineAsync(
-            $"This reads all {RoomReport.Describe(bytes)} in the regions, including old photos. Cloud stores charge for that, and more in a cold tier.")
+            $"This reads all {RoomReport.Describe(bytes)} in the regions, including old photos. Cloud stores charge for that, and more in a cold tier.",
+            CancellationToken.None)
             .ConfigureAwait(false);
         if (bytes < CostlyBytes || !mayAsk || !environment.IsInteractive)
             return;
-        await environment.Error.WriteAsync("Continue? Type yes: ").ConfigureAwait(false);
+        await environment.Error.WriteAsync("Continue? Type yes: ", CancellationToken.None).ConfigureAwait(false);
         var answer = await environment.Input.ReadLineAsync(cancellationToken).ConfigureAwait(false);
         if (answer?.Trim().ToUpperInvariant() is not ("YES" or "Y"))
             throw new CliException(ExitCode.Usage, "The scrub was not started. Answer yes, or pass --yes.");

@@ -53,12 +53,12 @@ internal static class UpgradeCommands
             text = $"Every blob in the regions is rewritten; docs/reference/bill.md has the time and the price. The silo gave no estimate: {exception.Message}";
         }
 
-        await environment.Error.WriteLineAsync(text).ConfigureAwait(false);
+        await environment.Error.WriteLineAsync(text, CancellationToken.None).ConfigureAwait(false);
     }
 
     private static async Task ConfirmAsync(CliEnvironment environment, CancellationToken cancellationToken)
     {
-        await environment.Error.WriteAsync(Question).ConfigureAwait(false);
+        await environment.Error.WriteAsync(Question, CancellationToken.None).ConfigureAwait(false);
         var answer = await environment.Input.ReadLineAsync(cancellationToken).ConfigureAwait(false);
         if (answer?.Trim().ToUpperInvariant() is not ("YES" or "Y"))
             throw new CliException(ExitCode.Usage, "The upgrade was not finalized. Answer yes, or pass --yes.");

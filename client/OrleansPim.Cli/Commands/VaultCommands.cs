@@ -158,10 +158,11 @@ internal static class VaultKeyCommand
             await output.WriteLineAsync(
                 $"Recovery key {key.Id}:\n\n  {key.Text}\n\nWrite it down and store it away from this machine. "
                 + "It is the only secret that you need to keep: it restores all others from the vault. "
-                + "It is not shown again, and without it the backup cannot be restored.").ConfigureAwait(false);
+                + "It is not shown again, and without it the backup cannot be restored.",
+                CancellationToken.None).ConfigureAwait(false);
             if (key.ForSettings)
             {
-                await output.WriteLineAsync(SettingsStep).ConfigureAwait(false);
+                await output.WriteLineAsync(SettingsStep, CancellationToken.None).ConfigureAwait(false);
                 return (int)ExitCode.Ok;
             }
 
@@ -170,10 +171,11 @@ internal static class VaultKeyCommand
                     ExitCode.Usage,
                     "The characters do not match the end of the key, so the key was discarded. Nothing was changed. Run the command again for a new key.");
             var report = await client.SetRecoveryKeyAsync(key, cancellationToken).ConfigureAwait(false);
-            await output.WriteLineAsync(report.Error is null
+            var outcome = report.Error is null
                 ? $"The keys and secrets in {report.Place} are locked with recovery key {key.Id}. "
                     + $"Files written earlier are removed by pim vault prune after 35 days."
-                : $"NOT LOCKED YET: {report.Error} The next backup run retries, and recovery key {key.Id} applies from then on.").ConfigureAwait(false);
+                : $"NOT LOCKED YET: {report.Error} The next backup run retries, and recovery key {key.Id} applies from then on.";
+            await output.WriteLineAsync(outcome, CancellationToken.None).ConfigureAwait(false);
             return (int)(report.Error is null ? ExitCode.Ok : ExitCode.Failed);
         }
     }
@@ -182,7 +184,8 @@ internal static class VaultKeyCommand
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            await environment.Output.WriteAsync("Type the last five characters of the key from your written copy: ").ConfigureAwait(false);
+            await environment.Output.WriteAsync(
+                "Type the last five characters of the key from your written copy: ", CancellationToken.None).ConfigureAwait(false);
             await environment.Output.FlushAsync(cancellationToken).ConfigureAwait(false);
             if (await environment.Input.ReadLineAsync(cancellationToken).ConfigureAwait(false) is not { } line)
                 return false;

@@ -39,7 +39,7 @@ internal static class NodeProgramPath
             // `dotnet tool install` puts both pim and the node under .store.
             if (folder.Name == ".store" && Path.Combine(folder.FullName, "orleanspim.node") is var installed && Directory.Exists(installed))
                 yield return Directory.EnumerateFiles(installed, FileName, SearchOption.AllDirectories);
-            yield return Builds.Select(build => Path.Combine(folder.FullName, "silo", "OrleansPim.Silo", "bin", build, "net10.0", FileName));
+            yield return Builds.Select(build => Path.Combine(folder.FullName, "silo", "OrleansPim.Silo", "bin", build, "net11.0", FileName));
         }
     }
 

@@ -51,7 +51,8 @@ internal static class NodeTask
         if (process.ExitCode > 128)
         {
             await environment.Error.WriteLineAsync(
-                $"The process was ended by signal {process.ExitCode - 128}, for example for lack of memory. Run the same command again to resume.")
+                $"The process was ended by signal {process.ExitCode - 128}, for example for lack of memory. Run the same command again to resume.",
+                CancellationToken.None)
                 .ConfigureAwait(false);
         }
 
@@ -63,6 +64,6 @@ internal static class NodeTask
     private static async Task CopyAsync(StreamReader from, TextWriter to, CancellationToken cancellationToken)
     {
         while (await from.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
-            await to.WriteLineAsync(line).ConfigureAwait(false);
+            await to.WriteLineAsync(line, CancellationToken.None).ConfigureAwait(false);
     }
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using CsvHelper;
-using CsvHelper.Configuration;
 using OrleansPim.Formats.Unicode;
 
 namespace OrleansPim.Formats.ContactTables;
@@ -216,10 +215,8 @@ internal sealed class ContactTable
 
     private static IEnumerable<string[]> Rows(string text, char delimiter)
     {
-        var configuration = new CsvConfiguration(CultureInfo.InvariantCulture) { Delimiter = delimiter.ToString(), BadDataFound = null, HasHeaderRecord = false };
-        using var reader = new StringReader(text);
-        using var parser = new CsvParser(reader, configuration);
-        while (parser.Read())
-            yield return parser.Record!;
+        using var reader = CsvReader.FromText(text, new CsvReaderOptions { Separator = delimiter, HasHeader = false });
+        while (reader.Read())
+            yield return reader.Current.ToArray();
     }
 }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using CsvHelper;
-using CsvHelper.Configuration;
 using OrleansPim.Formats.Media;
 
 namespace OrleansPim.Formats.ForeignFiles;
@@ -18,20 +17,20 @@ internal static partial class ApplePhotoTable
     public static IEnumerable<ApplePhotoRow> Read(byte[] table)
     {
         using var reader = new StreamReader(new MemoryStream(table));
-        using var parser = new CsvParser(reader, new CsvConfiguration(CultureInfo.InvariantCulture) { BadDataFound = null });
-        var header = parser.Read() ? Enumerable.Range(0, Math.Min(parser.Count, MaximumColumns)).Select(index => parser[index].Trim()).ToList() : [];
+        using var parser = CsvReader.Create(reader, new CsvReaderOptions { Separator = ',', HasHeader = false });
+        var header = parser.Read() ? Enumerable.Range(0, Math.Min(parser.FieldCount, MaximumColumns)).Select(Cell).ToList() : [];
         var (date, favorite, hidden, deleted) = (IndexOf("originalCreationDate"), IndexOf("favorite"), IndexOf("hidden"), IndexOf("deleted"));
         while (parser.Read())
         {
             // A list of names has no quotes around a name with a comma.
-            var name = header.Count == 1 && parser.Count is > 1 and <= MaximumColumns ? string.Join(',', parser.Record!).Trim() : Cell(0);
+            var name = header.Count == 1 && parser.FieldCount is > 1 and <= MaximumColumns ? string.Join(',', parser.Current.ToArray()).Trim() : Cell(0);
             if (name.Length is > 0 and <= MaximumNameLength)
                 yield return new ApplePhotoRow(name, ReadDate(Cell(date)), IsSet(favorite), IsSet(hidden), IsSet(deleted));
         }
 
         int IndexOf(string column) => header.FindIndex(name => name.Equals(column, StringComparison.OrdinalIgnoreCase));
 
-        string Cell(int index) => index >= 0 && index < parser.Count ? parser[index].Trim() : string.Empty;
+        string Cell(int index) => index >= 0 && index < parser.FieldCount ? parser.GetString(index).Trim() : string.Empty;
 
         bool IsSet(int index) => Cell(index).ToUpperInvariant() is "YES" or "TRUE";
     }

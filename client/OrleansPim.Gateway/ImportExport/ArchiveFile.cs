@@ -61,7 +61,7 @@ internal sealed class ArchiveFile(string path, ArchiveEntry entry, ImportAllowan
     }
 }
 
-/// <summary>Verifies the CRC-32 of an archived file at the end of the stream, because the archive reader does not.</summary>
+/// <summary>Verifies the CRC-32 of an archived file at the end of the stream, and counts its bytes against the import's budget.</summary>
 /// <param name="inner">The file.</param>
 /// <param name="expected">The checksum that the archive's directory names.</param>
 /// <param name="allowance">The import's remaining budget of decompressed bytes.</param>

@@ -16,6 +16,8 @@ internal static class JsonApiDocument
     /// <summary>The transformers of the document.</summary>
     public static void Complete(OpenApiOptions options)
     {
+        // Not every generator of clients reads the default, 3.2.
+        options.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
         options.AddDocumentTransformer(static (document, _, _) =>
         {
             Describe(document);

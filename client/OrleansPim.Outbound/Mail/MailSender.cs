@@ -167,7 +167,7 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
         }
     }
 
-    private static Task<string> TransferAsync(
+    private static Task<SendResult> TransferAsync(
         SmtpClient client, MimeMessage message, MailboxAddress? envelopeSender, TransferProgress progress, CancellationToken cancellationToken)
     {
         var format = FormatOptions.Default.Clone();
@@ -175,10 +175,11 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
 
         // If the server offers SMTPUTF8, MailKit leaves international domains unencoded even in a transaction that does not ask for it.
         if (!format.International)
-            client.Capabilities &= ~SmtpCapabilities.UTF8;
+            client.Capabilities.Disable(SmtpCapability.UTF8);
         if (envelopeSender is null)
             return client.SendAsync(message, cancellationToken, progress);
-        return format.International && !client.Capabilities.HasFlag(SmtpCapabilities.UTF8 | SmtpCapabilities.EightBitMime)
+        var supportsUtf8 = client.Capabilities.Contains(SmtpCapability.UTF8) && client.Capabilities.Contains(SmtpCapability.EightBitMime);
+        return format.International && !supportsUtf8
             ? throw new MailException("The mail server does not support addresses outside ASCII.") { IsRecipientUnsupported = true }
             : client.SendAsync(format, message, envelopeSender, message.To.Mailboxes, cancellationToken, progress);
     }

@@ -36,7 +36,7 @@ internal sealed class ReplyMailbox(SchedulingOptions options, MailLogin login) :
     private IMailFolder Open => _open!;
 
     // Gmail deletes a mail only if it is expunged from the trash; elsewhere it archives it. Null for other servers.
-    private IMailFolder? GmailTrash => _client.Capabilities.HasFlag(ImapCapabilities.GMailExt1)
+    private IMailFolder? GmailTrash => _client.Capabilities.Contains(ImapCapability.GMailExt1)
         ? _folders.FirstOrDefault(folder => folder.Attributes.HasFlag(FolderAttributes.Trash))
         : null;
 

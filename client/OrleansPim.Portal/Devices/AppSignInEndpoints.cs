@@ -77,7 +77,7 @@ internal sealed class AppSignInEndpoints(PimClient client, IOptions<MailOptions>
             if (name.Length + letter.Utf16SequenceLength > LinkRequest.MaximumNameLength)
                 break;
             if (Rune.GetUnicodeCategory(letter) is not (UnicodeCategory.Control or UnicodeCategory.Format))
-                name.Append(letter.ToString());
+                name.Append(letter);
         }
 
         return name.ToString().Trim();

@@ -20,7 +20,7 @@ internal static class NumberedName
             room -= letter.Utf8SequenceLength;
             if (room < 0)
                 break;
-            stem.Append(letter.ToString());
+            stem.Append(letter);
         }
 
         return new ItemName($"{stem}{mark}{extension}");

@@ -19,7 +19,7 @@ public static class PhotoText
             if (clean.Length + rune.Utf16SequenceLength > maximumLength)
                 break;
             if (rune.Value == '\n' || !(Rune.IsControl(rune) || rune.Value is 0xFFFE or 0xFFFF))
-                clean.Append(rune.ToString());
+                clean.Append(rune);
         }
 
         return clean.ToString().Trim();

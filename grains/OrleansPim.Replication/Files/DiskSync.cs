@@ -5,9 +5,8 @@ namespace OrleansPim.Replication.Files;
 
 /// <summary>Waits until the disk has a file's content or a folder's names, and throws if the system reports a failure.</summary>
 /// <remarks>
-/// On Unix, <c>FileStream.Flush(true)</c> and <c>RandomAccess.FlushToDisk</c> of .NET 10.0.12 ignore a failed fsync. After such a failure, Linux serves
-/// the unwritten content from its cache and a second fsync succeeds, so the caller must discard what it wrote. Thread-safe. Every failure is an
-/// <see cref="IOException"/> that names the path and the system's error.
+/// .NET has no call that syncs a folder. After a failed fsync, Linux serves the unwritten content from its cache and a second fsync succeeds, so the
+/// caller must discard what it wrote. Thread-safe. Every failure is an <see cref="IOException"/> that names the path and the system's error.
 /// </remarks>
 internal static partial class DiskSync
 {

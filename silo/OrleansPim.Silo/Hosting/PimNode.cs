@@ -213,7 +213,8 @@ internal sealed class PimNode : IAsyncDisposable
         if (isAlone)
             await WelcomeAsync(cancellationToken);
         else
-            await _console.WriteLineAsync($"OrleansPim runs as {_settings.Node.Role} of cluster {_settings.Cluster.Id}. Administration: {AdministrationAddress}");
+            await _console.WriteLineAsync(
+                $"OrleansPim runs as {_settings.Node.Role} of cluster {_settings.Cluster.Id}. Administration: {AdministrationAddress}", CancellationToken.None);
     }
 
     private async Task StartRegionsAsync(bool isAlone, CancellationToken cancellationToken)

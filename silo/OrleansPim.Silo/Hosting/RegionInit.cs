@@ -58,7 +58,7 @@ internal sealed class RegionInit(
         {
             var standing = status.Region.Standing;
             var reason = options.Value.Recreate.Contains(status.Region.Name.Value) ? "Its store was created, and the silos will rebuild it." : standing.Reason;
-            await console.WriteLineAsync($"{status.Region.Name}: {(standing.HasVote ? "votes" : $"no vote yet. {reason}")}");
+            await console.WriteLineAsync($"{status.Region.Name}: {(standing.HasVote ? "votes" : $"no vote yet. {reason}")}", CancellationToken.None);
         }
     }
 

@@ -66,11 +66,13 @@ internal sealed class TotalLossInit(
         await SetAsideAsync([.. NodeFiles.OfDeployment(settings.Node).Where(File.Exists)], Path.Combine(found.Folder.Path, aside), console);
         memory.Write(new NodeMemory(NodeMemory.CurrentFormat, names, time.GetUtcNow()));
 
-        await console.WriteLineAsync($"The regions {string.Join(", ", names)} are formed, and record the total loss. No key was replaced.");
-        await console.WriteLineAsync(Triage.StartText);
-        await console.WriteLineAsync(RecoveryReporter.AfterTotalLoss);
+        await console.WriteLineAsync(
+            $"The regions {string.Join(", ", names)} are formed, and record the total loss. No key was replaced.", CancellationToken.None);
+        await console.WriteLineAsync(Triage.StartText, CancellationToken.None);
+        await console.WriteLineAsync(RecoveryReporter.AfterTotalLoss, CancellationToken.None);
         if (found.Regions.Any(region => region.Place is null))
-            await console.WriteLineAsync("If the vault process of a cluster reports that its vault is gone, run `pim vault run --new`.");
+            await console.WriteLineAsync(
+                "If the vault process of a cluster reports that its vault is gone, run `pim vault run --new`.", CancellationToken.None);
     }
 
     // Regions that a plain start has formed after the loss may already have a vault of their own.

@@ -105,7 +105,9 @@ internal sealed record NodeSettings(
     {
         try
         {
+#pragma warning disable SYSLIB0066 // The settings are read synchronously, before a host exists, and no validator of theirs is asynchronous.
             services.GetRequiredService<IStartupValidator>().Validate();
+#pragma warning restore SYSLIB0066
         }
         catch (Exception exception) when (SettingFailures.From(exception) is { } failures)
         {

@@ -17,9 +17,11 @@ internal sealed class AuditLogRepair(NodeSettings settings, IVaultStore vault, D
     public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
     {
         var copied = await AuditLogMerge.RunAsync(documents, await new AuditLogCopy(vault).ReadAsync(cancellationToken), cancellationToken);
-        await console.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"Audit log entries copied from the vault: {copied.Count:N0}."));
+        await console.WriteLineAsync(
+            string.Create(CultureInfo.InvariantCulture, $"Audit log entries copied from the vault: {copied.Count:N0}."), CancellationToken.None);
         foreach (var action in copied.Select(entry => entry.Read()).OfType<AuditRecord>().Where(FormerOperators.IsAboutOperator))
-            await console.WriteLineAsync($"The regions may lack this change of the operators. Check pim operator list, and repeat it: {action.What}");
+            await console.WriteLineAsync(
+                $"The regions may lack this change of the operators. Check pim operator list, and repeat it: {action.What}", CancellationToken.None);
         await SetAsideCheckpointAsync(console, cancellationToken);
     }
 
@@ -31,6 +33,6 @@ internal sealed class AuditLogRepair(NodeSettings settings, IVaultStore vault, D
             return;
         var aside = NodeFiles.Replaced(path, findings.Newest.Number.ToString(CultureInfo.InvariantCulture));
         AtomicFile.Rename(path, aside);
-        await console.WriteLineAsync($"{problem} The vault lacks that too. The node's checkpoint of the audit log is now in {aside}.");
+        await console.WriteLineAsync($"{problem} The vault lacks that too. The node's checkpoint of the audit log is now in {aside}.", CancellationToken.None);
     }
 }

@@ -53,18 +53,19 @@ internal sealed class DirectRestoreRun(
             if (result.IsRepeated)
             {
                 await console.WriteLineAsync(
-                    "An identical restore has just completed, so nothing was changed. To repeat it, wait five minutes. The earlier result:");
+                    "An identical restore has just completed, so nothing was changed. To repeat it, wait five minutes. The earlier result:",
+                    CancellationToken.None);
             }
 
-            await console.WriteLineAsync(Describe(to, result));
+            await console.WriteLineAsync(Describe(to, result), CancellationToken.None);
             foreach (var sentence in PauseText.OfRestore(options.Subscriber, to, result.RemovedPhotos, result.Expired, options.DryRun))
-                await console.WriteLineAsync(sentence);
+                await console.WriteLineAsync(sentence, CancellationToken.None);
             if (!options.DryRun)
                 await WebhookJournal.RequestCatchUpAsync(documents, began, cancellationToken);
             if (leftOut is not null && options.FromFork)
                 throw new StartRefusedException(NodeExitCode.Incomplete, leftOut);
             if (leftOut is not null)
-                await console.WriteLineAsync(leftOut);
+                await console.WriteLineAsync(leftOut, CancellationToken.None);
         }
         catch (Exception exception) when (exception is PimException or ReplicationException or VaultRefusedException or VaultUnavailableException or DamagedPackException)
         {
@@ -79,7 +80,7 @@ internal sealed class DirectRestoreRun(
             await order.NoteAsync(options, cancellationToken);
         await using var reader = await VaultReader.OpenAsync(vault, [subscriber.Id.Value], progress, cancellationToken);
         if (UnsealedFiles.Describe([.. reader.Findings.Unsealed.Select(pack => $"{PackName.Folder}/{pack.Pack}")]) is { } unsealed)
-            await console.WriteLineAsync(unsealed);
+            await console.WriteLineAsync(unsealed, CancellationToken.None);
         var history = await reader.ReadWholeAsync(new LedgerId(subscriber.Id.Value), cancellationToken);
         var request = new VaultRestoreRequest(OrderedMoment.Read(options.To, settings.Time), options.OnlyMissing, options.DryRun, options.FromFork)
         {

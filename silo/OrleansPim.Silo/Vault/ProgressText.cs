@@ -38,7 +38,7 @@ internal static class ProgressText
         {
             await Task.Delay(gap, time, cancellationToken);
             if (progress.Current is { } step)
-                await output.WriteLineAsync(Describe(step, time));
+                await output.WriteLineAsync(Describe(step, time), CancellationToken.None);
         }
     }
 }

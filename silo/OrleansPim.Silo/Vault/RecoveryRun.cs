@@ -41,15 +41,17 @@ internal sealed class RecoveryRun(
         try
         {
             var recovery = await BeginAsync(console, cancellationToken);
-            await console.WriteLineAsync(FormattableString.Invariant($"RECOVERING since {recovery.Since:u}. {RecoveryReporter.Describe(recovery.Cause)}"));
+            await console.WriteLineAsync(
+                FormattableString.Invariant($"RECOVERING since {recovery.Since:u}. {RecoveryReporter.Describe(recovery.Cause)}"), CancellationToken.None);
             if (options.HoldAll)
                 await SetAsideWitnessAsync(console);
             var problems = await ContinueAsync(recovery, console, cancellationToken);
-            await console.WriteLineAsync(PauseText.NewerAccounts);
+            await console.WriteLineAsync(PauseText.NewerAccounts, CancellationToken.None);
             await order.NoteAsync("hold everybody and recover", "pim recover begin", cancellationToken);
             await console.WriteLineAsync(
                 "Next step: start the node or the silos. `pim recover` then lists what each subscriber may lack, "
-                + "and `pim recover --all --pause-listings` serves them.");
+                + "and `pim recover --all --pause-listings` serves them.",
+                CancellationToken.None);
             if (problems > 0)
                 throw new StartRefusedException(NodeExitCode.Incomplete, "The result is INCOMPLETE, as listed above. Everything else is recovered.");
         }
@@ -94,7 +96,8 @@ internal sealed class RecoveryRun(
         var identity = await VaultIdentity.ReadAsync(vault, cancellationToken);
         if (identity is null)
         {
-            await console.WriteLineAsync($"There is no vault in {vault.Place}, so only the regions were used. If you have one, repeat this with --vault.");
+            await console.WriteLineAsync(
+                $"There is no vault in {vault.Place}, so only the regions were used. If you have one, repeat this with --vault.", CancellationToken.None);
             return new SeenVault(settings.Node).Read() is null ? 0 : 1;
         }
 
@@ -120,7 +123,7 @@ internal sealed class RecoveryRun(
         await new RestoreAllReport(console).WaitAsync(running, report.DescribeProgress, regions.Time, cancellationToken);
         if (!areMarksOutdated)
             return;
-        await console.WriteLineAsync("The vault has later changes than the data folder has seen, so that folder is an old copy too.");
+        await console.WriteLineAsync("The vault has later changes than the data folder has seen, so that folder is an old copy too.", CancellationToken.None);
         await SetAsideWitnessAsync(console);
 
         void Note(LedgerId subscriber, CatchUpResult result)

@@ -45,10 +45,11 @@ internal sealed class RepairRun(
         }
 
         await RestoreFailures.RunAsync("repair", () => RepairAsync(ids, shard, report, cancellationToken), console, regions.Time, cancellationToken);
-        await console.WriteLineAsync(string.Create(
-            CultureInfo.InvariantCulture, $"Copied from the vault: parts of photos or large items: {_chunks:N0}; histories: {_histories:N0}."));
+        await console.WriteLineAsync(
+            string.Create(CultureInfo.InvariantCulture, $"Copied from the vault: parts of photos or large items: {_chunks:N0}; histories: {_histories:N0}."),
+            CancellationToken.None);
         if (_chunks > 0)
-            await console.WriteLineAsync("If pim status still reports missing data, run pim scrub, which checks again.");
+            await console.WriteLineAsync("If pim status still reports missing data, run pim scrub, which checks again.", CancellationToken.None);
         if (_unknown.Count > 0)
         {
             throw new StartRefusedException(
@@ -63,7 +64,8 @@ internal sealed class RepairRun(
                 : "The result is INCOMPLETE. No photo or history is pending, but a repair does not restore the subscribers or changes that are listed above.");
         }
 
-        await console.WriteLineAsync($"{(ids.Count > 0 || shard.Count > 1 ? "For these subscribers, the" : "The")} regions lack nothing.");
+        await console.WriteLineAsync(
+            $"{(ids.Count > 0 || shard.Count > 1 ? "For these subscribers, the" : "The")} regions lack nothing.", CancellationToken.None);
     }
 
     private List<LedgerId> ParseIds()
@@ -83,7 +85,7 @@ internal sealed class RepairRun(
         await auditLog.RunAsync(console, cancellationToken);
         var what = FormattableString.Invariant($"merge the audit log with its backup; the log in the regions ended at entry {before.Last}");
         await order.NoteAsync(what, "pim vault repair --audit-log", cancellationToken);
-        await console.WriteLineAsync("The next backup run ends the finding. To start it now: pim vault run");
+        await console.WriteLineAsync("The next backup run ends the finding. To start it now: pim vault run", CancellationToken.None);
     }
 
     private void RefuseForeign(VaultIdentity identity)

@@ -113,7 +113,7 @@ internal sealed class RestoreAllReport(TextWriter console)
     public async Task WaitAsync(Task running, Func<string> describe, TimeProvider time, CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested && await Task.WhenAny(running, Task.Delay(Interval, time, cancellationToken)) != running)
-            await _console.WriteLineAsync(describe());
+            await _console.WriteLineAsync(describe(), CancellationToken.None);
         await running;
     }
 

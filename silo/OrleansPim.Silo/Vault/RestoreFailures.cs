@@ -26,7 +26,7 @@ internal static class RestoreFailures
             }
             catch (VaultUnavailableException exception) when (exception.IsOutdated && restart < MaximumRestarts)
             {
-                await console.WriteLineAsync($"{exception.Message} The {name} lists the vault again, and continues.");
+                await console.WriteLineAsync($"{exception.Message} The {name} lists the vault again, and continues.", CancellationToken.None);
                 await Task.Delay(restart == 0 ? TimeSpan.Zero : RestartDelay, time, cancellationToken);
             }
             catch (VaultRefusedException exception)

@@ -40,7 +40,7 @@ internal sealed class RestoreKeysRun(NodeSettings settings, IVaultStore vault, I
         Describe(keys, choice, regions, claims.Count);
         _notes.Add(holder is KeyObserver.ClusterSettings or KeyObserver.ClusterFolder ? DescribeClusterStart(holder) : DescribeStart(regions));
         foreach (var line in files.Report.Concat(_notes))
-            await console.WriteLineAsync(line);
+            await console.WriteLineAsync(line, CancellationToken.None);
         if (!keys.HasSyncTokenKey)
         {
             throw new StartRefusedException(

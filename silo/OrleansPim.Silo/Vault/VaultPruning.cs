@@ -30,11 +30,12 @@ internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
             folder?.RequireOwner();
             await new BusyReport(vault, regions: null, time).RunAsync(PruneAsync, console);
             if (folder?.DeletedLinks is > 0 and var links)
-                await console.WriteLineAsync($"Deleted files that were symbolic links: {links}. Their targets still use space, and hold the expired data.");
+                await console.WriteLineAsync(
+                    $"Deleted files that were symbolic links: {links}. Their targets still use space, and hold the expired data.", CancellationToken.None);
 
             // The node's own job runs that backup itself.
             if (!isDryRun && settings.Node.Role == NodeRole.Prune)
-                await console.WriteLineAsync(NextStep);
+                await console.WriteLineAsync(NextStep, CancellationToken.None);
         }
         catch (Exception exception) when (exception is VaultRefusedException or VaultUnavailableException or ReplicationException)
         {
@@ -47,7 +48,7 @@ internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
             var result = await ProgressText.FollowAsync(() => pruner.RunAsync(isDryRun, cancellationToken), pruner.Activity, progress, time);
             if (!isDryRun)
                 await pruner.Note.WriteAsync(vault, cancellationToken);
-            await output.WriteLineAsync(PruningText.Describe(result, isDryRun));
+            await output.WriteLineAsync(PruningText.Describe(result, isDryRun), CancellationToken.None);
         }
     }
 }

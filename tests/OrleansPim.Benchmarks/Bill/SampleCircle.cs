@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using OrleansPim.Benchmarks.Invitations;
 using OrleansPim.Client.Administration;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Http.Json;
 using System.Runtime;
 using System.Text.Json;
 using OrleansPim.Benchmarks.Nodes;

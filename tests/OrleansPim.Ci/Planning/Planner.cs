@@ -68,7 +68,7 @@ internal sealed class Planner(Checkout checkout, IReadOnlyList<TestClass> classe
         MaximumSilence = LongSilence,
     };
 
-    private static string Program(string name) => $"tests/OrleansPim.{name}/bin/Debug/net10.0/OrleansPim.{name}.dll";
+    private static string Program(string name) => $"tests/OrleansPim.{name}/bin/Debug/net11.0/OrleansPim.{name}.dll";
 
     private Plan Arrange(IReadOnlyList<TestClass> selected, Job[] checks, Func<string, bool> isWanted)
     {

@@ -17,7 +17,7 @@ internal static class TestCatalog
     [
         .. Directory.GetDirectories("tests", "OrleansPim.*Tests")
             .Order(StringComparer.Ordinal)
-            .Select(folder => Path.Combine(folder, "bin", "Debug", "net10.0", Path.GetFileName(folder) + ".dll")),
+            .Select(folder => Path.Combine(folder, "bin", "Debug", "net11.0", Path.GetFileName(folder) + ".dll")),
     ];
 
     /// <summary>Lists the classes of one test program, once for each selection that takes one of their tests.</summary>

@@ -50,7 +50,7 @@ public sealed class LossyClusterTests
         Assert.NotEmpty(after.Violations);
         Assert.All(after.Lost, lost => Assert.StartsWith("drill-", lost.Subscriber, StringComparison.Ordinal));
         Assert.All(after.Lost, lost => Assert.Matches("^change v[0-9]+ \\([0-9a-f]{8}\\)$", lost.Change));
-        Assert.True(File.ReadLines(Path.Combine(folder.Path, "history.jsonl")).Any() || !workload.History.Requests.Any());
+        Assert.True(File.ReadLines(Path.Combine(folder.Path, "history.jsonl")).Any() || workload.History.Requests.Count == 0);
     }
 
     private static Task AcknowledgedAsync(DrillWorkload workload, int count) => Eventually.HoldsAsync(

@@ -9,7 +9,7 @@ internal static class Checkout
 
     /// <summary><c>pim</c> as it is built for operators: beside these tests its libraries are those of a web application, which drills with three doors miss.</summary>
     /// <exception cref="DirectoryNotFoundException">The tests were moved out of a checkout.</exception>
-    public static string Pim => Path.Combine(Root, "client", "OrleansPim.Cli", "bin", Build, "net10.0", "pim.dll");
+    public static string Pim => Path.Combine(Root, "client", "OrleansPim.Cli", "bin", Build, "net11.0", "pim.dll");
 
     /// <summary>The folder of the solution.</summary>
     /// <exception cref="DirectoryNotFoundException">The tests were moved out of a checkout.</exception>

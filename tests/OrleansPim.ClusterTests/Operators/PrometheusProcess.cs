@@ -95,7 +95,7 @@ internal sealed class PrometheusProcess : IAsyncDisposable
     public async Task<IReadOnlyList<string>> FiringAsync()
     {
         var alerts = await TryQueryAsync("ALERTS{alertstate=\"firing\"}");
-        return [.. alerts.Select(alert => JsonDocument.Parse(alert.Labels).RootElement.GetProperty("alertname").GetString()!).Distinct()];
+        return [.. alerts.Select(alert => JsonElement.Parse(alert.Labels).GetProperty("alertname").GetString()!).Distinct()];
     }
 
     /// <inheritdoc/>

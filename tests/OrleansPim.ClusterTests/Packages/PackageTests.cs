@@ -36,9 +36,9 @@ public sealed class PackageTests(PackedFolder packed)
         Assert.InRange(Say("description")!.Length, 40, 300);
         Assert.NotNull(package.GetEntry(Say("readme")!));
         Assert.NotNull(package.GetEntry(Say("icon")!));
-        Assert.NotNull(package.GetEntry($"lib/net10.0/{id}.dll"));
-        Assert.NotNull(package.GetEntry($"lib/net10.0/{id}.xml"));
-        Assert.NotNull(symbols.GetEntry($"lib/net10.0/{id}.pdb"));
+        Assert.NotNull(package.GetEntry($"lib/net11.0/{id}.dll"));
+        Assert.NotNull(package.GetEntry($"lib/net11.0/{id}.xml"));
+        Assert.NotNull(symbols.GetEntry($"lib/net11.0/{id}.pdb"));
     });
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class PackageTests(PackedFolder packed)
         var (notices, files) = (reader.ReadToEnd(), package.Entries.Select(entry => entry.Name).ToHashSet());
 
         var contained = (
-            from dependency in locked.RootElement.GetProperty("dependencies").GetProperty("net10.0").EnumerateObject()
+            from dependency in locked.RootElement.GetProperty("dependencies").GetProperty("net11.0").EnumerateObject()
             where dependency.Value.TryGetProperty("resolved", out _)
             let version = dependency.Value.GetProperty("resolved").GetString()!
             let folder = Path.Combine(PackedFolder.Unpacked, dependency.Name.ToLowerInvariant(), version)
@@ -107,7 +107,7 @@ public sealed class PackageTests(PackedFolder packed)
         var assembly = new PersistedAssemblyBuilder(new AssemblyName(id) { Version = new Version(0, 1, 0, 0) }, typeof(object).Assembly);
         assembly.DefineDynamicModule(id).DefineType(type, TypeAttributes.Public | TypeAttributes.Class).CreateType();
         await using var package = await ZipFile.OpenAsync(path, ZipArchiveMode.Create);
-        await using (var library = await package.CreateEntry($"lib/net10.0/{id}.dll").OpenAsync())
+        await using (var library = await package.CreateEntry($"lib/net11.0/{id}.dll").OpenAsync())
             assembly.Save(library);
         await using var about = new StreamWriter(await package.CreateEntry($"{id}.nuspec").OpenAsync());
         await about.WriteAsync($"<package><metadata><id>{id}</id><version>0.0.1</version><authors>a</authors><description>d</description></metadata></package>");

@@ -51,7 +51,7 @@ public sealed class ProjectReferenceTests
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
               </PropertyGroup>
               <ItemGroup>
@@ -63,7 +63,7 @@ public sealed class ProjectReferenceTests
         // Without its dependencies, the build neither restores nor compiles anything in the checkout.
         await RunAsync(folder.Path, "build", "--no-dependencies", "--configuration", Checkout.Build);
         await using var node = await NodeProcess.StartNewAsync();
-        var program = Path.Combine("bin", Checkout.Build, "net10.0", "Outside.dll");
+        var program = Path.Combine("bin", Checkout.Build, "net11.0", "Outside.dll");
 
         var run = await RunAsync(folder.Path, program, $"--OrleansPim:Silos={node.SiloGateway}");
 

@@ -41,7 +41,7 @@ internal static class BadBuild
     {
         var folder = Path.Combine(Tests, "bin", "regressions", Checkout.Build);
         var program = Path.Combine(folder, "program");
-        Copy(Path.Combine(Checkout.Root, "silo", Node, "bin", Checkout.Build, "net10.0"), program);
+        Copy(Path.Combine(Checkout.Root, "silo", Node, "bin", Checkout.Build, "net11.0"), program);
         foreach (var files in Patch().Files.GroupBy(file => ProjectOf(file.Key)))
         {
             var name = Path.GetFileName(files.Key);

@@ -34,7 +34,7 @@ public sealed class NodeProgramPathTests : IDisposable
     [Fact]
     public void Installed_pim_takes_the_node_that_is_installed_beside_it()
     {
-        string Store(string id) => Path.Combine(_tree.Path, ".store", id, "1.0", id, "1.0", "tools", "net10.0", "any");
+        string Store(string id) => Path.Combine(_tree.Path, ".store", id, "1.0", id, "1.0", "tools", "net11.0", "any");
         var expected = Put(Path.Combine(Store("orleanspim.node"), "OrleansPim.Silo.dll"), DateTime.UtcNow);
 
         Assert.Equal(expected, NodeProgramPath.Find(
@@ -53,13 +53,13 @@ public sealed class NodeProgramPathTests : IDisposable
     public void Nothing_found_says_how_to_name_one() =>
         Assert.Contains("PIM_NODE", Assert.Throws<CliException>(() => Find(given: null)).Message, StringComparison.Ordinal);
 
-    private string ProgramFolder => Path.Combine(_tree.Path, "client", "OrleansPim.Cli", "bin", "Debug", "net10.0");
+    private string ProgramFolder => Path.Combine(_tree.Path, "client", "OrleansPim.Cli", "bin", "Debug", "net11.0");
 
     private string Find(string? given) => NodeProgramPath.Find(
         given, new CliEnvironment(TextWriter.Null, TextWriter.Null, _ => null, _tree.Path) { ProgramFolder = ProgramFolder });
 
     private string Build(string configuration, DateTime at) =>
-        Put(Path.Combine(_tree.Path, "silo", "OrleansPim.Silo", "bin", configuration, "net10.0", "OrleansPim.Silo.dll"), at);
+        Put(Path.Combine(_tree.Path, "silo", "OrleansPim.Silo", "bin", configuration, "net11.0", "OrleansPim.Silo.dll"), at);
 
     private static string Put(string path, DateTime at)
     {

@@ -143,7 +143,7 @@ public sealed class RecoverTests
         Assert.Equal(0, (await CommandLine.RunAsync(node, "recover", "begin")).ExitCode);
         await node.AwaitHealthyAsync();
         using var operators = node.NewAdministrationClient();
-        var recovery = JsonDocument.Parse(await operators.GetStringAsync(new Uri("/admin/recovery", UriKind.Relative), Stop)).RootElement.GetProperty("id").GetGuid();
+        var recovery = JsonElement.Parse(await operators.GetStringAsync(new Uri("/admin/recovery", UriKind.Relative), Stop)).GetProperty("id").GetGuid();
 
         using var refused = await operators.DeleteAsync(new Uri($"/admin/recovery/{recovery}", UriKind.Relative), Stop);
         var held = await ListAsync(node, phone);

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using OrleansPim.Cli;
 using OrleansPim.Cli.Bulk;
 using OrleansPim.Cli.Commands;

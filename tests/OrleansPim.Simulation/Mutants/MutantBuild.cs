@@ -37,7 +37,7 @@ internal sealed class MutantBuild(TextWriter output)
         output.WriteLine($"building a copy with {MutantCatalog.All.Count} mutants ...");
         var project = Path.Combine(copy, "tests", "OrleansPim.Simulation");
         var built = Start("dotnet", ["build", project, "-c", "Release", "-v", "q", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false"]);
-        return built != 0 ? built : Start("dotnet", [Path.Combine(project, "bin", "Release", "net10.0", "OrleansPim.Simulation.dll"), .. arguments]);
+        return built != 0 ? built : Start("dotnet", [Path.Combine(project, "bin", "Release", "net11.0", "OrleansPim.Simulation.dll"), .. arguments]);
     }
 
     /// <summary>The folder of the solution. The copy is below it and has no solution file, so it finds the same folder.</summary>

@@ -13,6 +13,8 @@ internal static class CarrierDocument
 
     public static void AddCarrierDocument(this IServiceCollection services) => services.AddOpenApi(static options =>
     {
+        // Not every generator of clients reads the default, 3.2.
+        options.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
         options.ShouldInclude = static route => route.RelativePath?.StartsWith($"admin{CarrierRoutes.Root}/", StringComparison.Ordinal) is true;
         options.AddDocumentTransformer(static (document, _, _) =>
         {

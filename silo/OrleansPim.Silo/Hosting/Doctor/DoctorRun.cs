@@ -29,7 +29,7 @@ internal sealed class DoctorRun(NodeSettings settings, RegionSurvey regions, Vau
     public async Task<int> RunAsync(TextWriter output, bool isJson, CancellationToken cancellationToken)
     {
         var verdict = Decide(await ObserveAsync(cancellationToken));
-        await output.WriteLineAsync(isJson ? JsonSerializer.Serialize(verdict, Json) : verdict.ToText());
+        await output.WriteLineAsync(isJson ? JsonSerializer.Serialize(verdict, Json) : verdict.ToText(), CancellationToken.None);
         return (int)(verdict.Kind == VerdictKind.Healthy ? NodeExitCode.Stopped : NodeExitCode.Failed);
     }
 

@@ -319,6 +319,7 @@ public sealed class JsonApiTests(GatewayHost host)
 
         var document = JsonNode.Parse((await phone.With(null).GetAsync("/api/v1/openapi.json")).Text)!;
 
+        Assert.StartsWith("3.1.", document["openapi"]!.GetValue<string>(), StringComparison.Ordinal);
         var names = new HashSet<string>();
         foreach (var (path, operation) in document["paths"]!.AsObject().SelectMany(path => path.Value!.AsObject().Select(o => (path.Key, o.Value!))))
         {

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Runtime;

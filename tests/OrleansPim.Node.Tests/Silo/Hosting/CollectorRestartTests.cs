@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using System.Net.Sockets;
 using OrleansPim.Silo.AdminApi.Checks;
 using OrleansPim.Silo.Hosting;

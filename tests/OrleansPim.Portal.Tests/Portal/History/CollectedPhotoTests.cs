@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;

@@ -93,6 +93,7 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
 
         var document = JsonElement.Parse(await anybody.GetStringAsync(new Uri("/openapi.json", UriKind.Relative), Stop));
 
+        Assert.StartsWith("3.1.", document.GetProperty("openapi").GetString(), StringComparison.Ordinal);
         var fields = document.GetProperty("components").GetProperty("schemas").EnumerateObject()
             .Where(schema => schema.Value.TryGetProperty("properties", out _))
             .SelectMany(schema => schema.Value.GetProperty("properties").EnumerateObject(), (schema, field) => (Of: schema.Name, Field: field)).ToList();

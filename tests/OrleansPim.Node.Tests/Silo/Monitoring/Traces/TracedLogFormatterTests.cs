@@ -57,7 +57,7 @@ public sealed class TracedLogFormatterTests
     {
         using var text = new StringWriter();
         WriteTo(text, message, field, scopes);
-        return JsonDocument.Parse(text.ToString()).RootElement;
+        return JsonElement.Parse(text.ToString());
     }
 
     private void WriteTo(TextWriter text, string message, KeyValuePair<string, object?> field, IExternalScopeProvider? scopes)
