@@ -10,6 +10,7 @@ using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.Subscribers;
 using OrleansPim.Tests.Vault;
 using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Recovery;
 
 namespace OrleansPim.Tests.Silo.Disks;
@@ -106,7 +107,12 @@ public sealed class FailedSyncTests : IAsyncLifetime
         var (path, old) = (Path.Combine(Directory.CreateDirectory(Data).FullName, "recovery.keys"), $"{RecoveryKey.New().Text}\n");
         await File.WriteAllTextAsync(path, old, Stop);
 
-        AssertFailed(await RunAsync([(fault, $"{path}*")], Restore, $"--Pim:Vault:RecoveryKeys:0={RecoveryKey.New().Text}"), path);
+        // A restore stores only the key of a locked vault.
+        var key = RecoveryKey.New();
+        var keys = await _vault.OpenKeysAsync(key);
+        await keys.SealAsync(TimeProvider.System.GetUtcNow(), VaultSealing.ListTrusted(volumeSize: 1), Stop);
+
+        AssertFailed(await RunAsync([(fault, $"{path}*")], Restore, $"--Pim:Vault:RecoveryKeys:0={key.Text}"), path);
 
         Assert.Equal(old, await File.ReadAllTextAsync(path, Stop));
     }
