@@ -102,9 +102,9 @@ internal sealed class AzurePulse(BlobContainerClient container)
             await _guard.UploadAsync(
                 nothing, new BlobUploadOptions { Conditions = new BlobRequestConditions { IfNoneMatch = ETag.All } }, cancellationToken).ConfigureAwait(false);
         }
-        catch (RequestFailedException failure) when (AzureFailure.IsLostRace(failure))
+        catch (RequestFailedException failure) when (AzureFailure.IsLostRace(failure) || failure.ErrorCode == BlobErrorCode.LeaseIdMissing)
         {
-            // The guard blob already exists.
+            // The guard blob already exists. Another writer may have leased it too, since the check above.
         }
 
         await _guard.GetBlobLeaseClient(LeaseId).AcquireAsync(BlobLeaseClient.InfiniteLeaseDuration, cancellationToken: cancellationToken).ConfigureAwait(false);

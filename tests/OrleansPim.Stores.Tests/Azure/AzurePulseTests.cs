@@ -71,6 +71,19 @@ public sealed class AzurePulseTests(ProtectedAccountFixture fixture) : IClassFix
         }
     }
 
+    /// <summary>A finite lease does not guard the pulse, so it stands for the lease that another writer takes just after the check.</summary>
+    [Fact]
+    public async Task A_guard_that_another_writer_has_just_leased_is_no_failure()
+    {
+        var guard = new BlobContainerClient(_options.ConnectionString, _options.Container).GetBlobClient("cluster/pulse.guard");
+        await guard.UploadAsync(BinaryData.Empty, Stop);
+        await guard.GetBlobLeaseClient("70696d20-7075-6c73-6520-677561726400").AcquireAsync(TimeSpan.FromSeconds(60), cancellationToken: Stop);
+
+        Assert.NotNull(await _store.TryWriteAsync(IRegionStore.Pulse, Content(1), null, Stop));
+
+        Assert.Equal(Content(1), (await _store.ReadAsync(IRegionStore.Pulse, Stop))!.Value.Content.ToArray());
+    }
+
     /// <summary>Two raises to one count would look like a copy that was put back, and take the region's vote.</summary>
     [Fact]
     public async Task Of_many_who_raise_what_they_have_read_one_succeeds_each_time()
