@@ -28,6 +28,9 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
     /// <summary>How often the correct <c>If-Match</c> must be refused for an unchanged object before that counts as the server's behaviour.</summary>
     private const int Refusals = 5;
 
+    /// <summary>How often a race is run while one of its writes times out.</summary>
+    private const int RaceAttempts = 3;
+
     private const string AlwaysRefused = "Every write with the correct If-Match was refused, with and without quotes.";
 
     private const string Written = Prefix + "write";
@@ -49,7 +52,8 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
         (string Name, Func<CancellationToken, Task<string?>> Run)[] steps =
         [
             ("access", AccessAsync), ("object lock", ObjectLockAsync), ("create", CreateAsync), ("replace", FindETagFormAsync),
-            ("replace absent", ReplaceAbsentAsync), ("race", RaceAsync), ("create race", CreateRaceAsync), ("list", OrderAsync),
+            ("replace absent", ReplaceAbsentAsync), ("race", stop => RepeatOnTimeoutAsync(RaceAsync, stop)),
+            ("create race", stop => RepeatOnTimeoutAsync(CreateRaceAsync, stop)), ("list", OrderAsync),
         ];
         foreach (var (name, run) in steps)
         {
@@ -168,9 +172,11 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
     {
         const string name = "cluster.~" + Raced;
         var version = await RequireAsync(name, cancellationToken).ConfigureAwait(false);
-        var results = await Task.WhenAll(Enumerable.Range(0, racers).Select(_ => WriteAsync(name, version, cancellationToken))).ConfigureAwait(false);
-        var winners = results.Count(result => result is not null);
-        return winners <= 1 ? null : $"{winners} of {racers} concurrent writes with the same If-Match were accepted.";
+        var (winners, allWrites) = await WriteConcurrentlyAsync(name, version, cancellationToken).ConfigureAwait(false);
+        if (winners.Count > 1)
+            return $"{winners.Count} of {racers} concurrent writes with the same If-Match were accepted.";
+        await allWrites.ConfigureAwait(false);
+        return null;
     }
 
     // An object can be created only once, and deleting a shared one would give the race of another process a second winner. So each probe has its own, and
@@ -183,8 +189,7 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
         if ((await ListAsync(Created, after: null, continuation: null, MostCreated, cancellationToken).ConfigureAwait(false)).Lines.Count >= MostCreated)
             return null;
         var name = $"{Created}{RandomNumberGenerator.GetHexString(16, lowercase: true)}-{Raced}";
-        var results = await Task.WhenAll(Enumerable.Range(0, racers).Select(_ => WriteAsync(name, null, cancellationToken))).ConfigureAwait(false);
-        var winners = results.OfType<BlobVersion>().ToList();
+        var (winners, allWrites) = await WriteConcurrentlyAsync(name, null, cancellationToken).ConfigureAwait(false);
         if (winners.Count > 1)
         {
             await TryAsync(WriteAsync(CreatedTwice, null, cancellationToken)).ConfigureAwait(false);
@@ -193,7 +198,28 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
 
         if (winners is [var version])
             await TryAsync(bucket.TryDeleteAsync(name, version, cancellationToken)).ConfigureAwait(false);
+        await allWrites.ConfigureAwait(false);
         return null;
+    }
+
+    // SeaweedFS lets all losers of a race wait for the same growing pauses. If they collide after each pause, the last ones time out.
+    private Task<string?> RepeatOnTimeoutAsync(Func<CancellationToken, Task<string?>> race, CancellationToken cancellationToken)
+    {
+        return Retry.RunAsync(() => new ValueTask<string?>(race(cancellationToken)), PauseAfterRace, time, cancellationToken).AsTask();
+
+        static TimeSpan? PauseAfterRace(Exception failure, int failures) =>
+            failure is RegionUnavailableException { Reason: RegionFailure.TimedOut } && failures + 1 < RaceAttempts ? TimeSpan.Zero : null;
+    }
+
+    // Two winners are a verdict even if another write failed, so the caller awaits that failure last.
+    private async Task<(List<BlobVersion> Winners, Task AllWrites)> WriteConcurrentlyAsync(
+        string name, BlobVersion? expected, CancellationToken cancellationToken)
+    {
+        var writes = Enumerable.Range(0, racers).Select(_ => WriteAsync(name, expected, cancellationToken)).ToList();
+        Task allWrites = Task.WhenAll(writes);
+        await allWrites.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var results = await Task.WhenAll(writes.Where(write => write.IsCompletedSuccessfully)).ConfigureAwait(false);
+        return ([.. results.OfType<BlobVersion>()], allWrites);
     }
 
     private static async Task TryAsync(Task request)

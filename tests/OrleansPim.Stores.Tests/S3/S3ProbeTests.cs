@@ -82,6 +82,45 @@ public sealed class S3ProbeTests(S3Fixture s3)
         Assert.InRange(seen.Count, 5, 8);
     }
 
+    [Theory, InlineData("race", "If-Match"), InlineData("create race", "If-None-Match")]
+    public async Task Race_that_times_out_is_repeated_twice(string step, string header)
+    {
+        var timeouts = 5;
+        var server = Tampering.Answering(request => IsRacing(request) && timeouts-- > 0 ? throw new TimeoutException() : false, HttpStatusCode.OK);
+        using var store = Open(await s3.NewBucketAsync(), server);
+
+        var failure = await FailureOfAsync(() => store.ProbeAsync(Stop));
+        Assert.Equal((RegionFailure.TimedOut, 2), (failure.Reason, timeouts));
+        Assert.Contains($"its step \"{step}\"", failure.Message, StringComparison.Ordinal);
+
+        await store.ProbeAsync(Stop);
+
+        bool IsRacing(HttpRequestMessage request)
+        {
+            var path = request.RequestUri!.AbsolutePath;
+            var isOfStep = path.Contains("s3-create-", StringComparison.Ordinal) == (step == "create race");
+            return isOfStep && path.EndsWith(S3Probe.Raced, StringComparison.Ordinal) && request.Headers.NonValidated.Contains(header);
+        }
+    }
+
+    [Fact]
+    public async Task Two_winners_are_refused_although_a_third_write_times_out()
+    {
+        var writes = 0;
+        var server = Tampering.Answering(IsAccepted, HttpStatusCode.OK);
+        using var store = new S3RegionStore(await s3.NewBucketAsync(), server, TimeProvider.System, racers: 3);
+
+        await AssertRefusedAsync(store, "race");
+
+        bool IsAccepted(HttpRequestMessage request)
+        {
+            if (!request.Headers.NonValidated.Contains("If-Match") || !request.RequestUri!.AbsolutePath.EndsWith(S3Probe.Raced, StringComparison.Ordinal))
+                return false;
+            var number = Interlocked.Increment(ref writes);
+            return number == 3 ? throw new TimeoutException() : number < 3;
+        }
+    }
+
     [Fact]
     public async Task Shared_probe_does_not_depend_on_the_scheduler_of_its_first_caller()
     {
