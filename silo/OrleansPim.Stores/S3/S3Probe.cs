@@ -22,7 +22,7 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
     /// <summary>About the largest number of the probe's objects.</summary>
     public const int MostObjects = 13 + MostCreated;
 
-    /// <summary>How many objects of creation races may remain in a bucket whose credentials cannot delete.</summary>
+    /// <summary>How many objects of creation races a probe must find to skip its own. They remain if the credentials cannot delete.</summary>
     public const int MostCreated = 8;
 
     /// <summary>How often the correct <c>If-Match</c> must be refused for an unchanged object before that counts as the server's behaviour.</summary>
@@ -41,6 +41,9 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
     private const string CreatedTwice = Prefix + "twice";
     private const string Listed = Prefix + "list-";
 
+    private const string CreatedTwiceRemedy =
+        $"Ceph with versioning is reported to do that. Once the server is fixed, delete the objects {CreatedTwice} and {Created}*.";
+
     private static readonly string[] ListedNames = [.. new[] { "B", "a", "a!", "a-b", "a.b", "a/b", "a0" }.Select(key => Listed + S3ObjectName.Of(key))];
 
     /// <summary>Runs all steps.</summary>
@@ -52,8 +55,7 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
         (string Name, Func<CancellationToken, Task<string?>> Run)[] steps =
         [
             ("access", AccessAsync), ("object lock", ObjectLockAsync), ("create", CreateAsync), ("replace", FindETagFormAsync),
-            ("replace absent", ReplaceAbsentAsync), ("race", stop => RepeatOnTimeoutAsync(RaceAsync, stop)),
-            ("create race", stop => RepeatOnTimeoutAsync(CreateRaceAsync, stop)), ("list", OrderAsync),
+            ("replace absent", ReplaceAbsentAsync), ("race", RaceAsync), ("create race", CreateRaceAsync), ("list", OrderAsync),
         ];
         foreach (var (name, run) in steps)
         {
@@ -168,9 +170,13 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
             : $"A write with If-Match created an object that did not exist. Once the server is fixed, delete the object {Absent}.";
 
     // At most one write may win; none does if another process's probe won. This finds most servers whose check and write are not atomic, but not all.
-    private async Task<string?> RaceAsync(CancellationToken cancellationToken)
+    private Task<string?> RaceAsync(CancellationToken cancellationToken) =>
+        RepeatOnTimeoutAsync(timeouts => RaceOnceAsync(timeouts, cancellationToken), cancellationToken);
+
+    private async Task<string?> RaceOnceAsync(int timeouts, CancellationToken cancellationToken)
     {
-        const string name = "cluster.~" + Raced;
+        // A write that timed out may still arrive, and would make all writes of the next attempt lose. So each attempt has its own object.
+        var name = timeouts == 0 ? "cluster.~" + Raced : $"{Prefix}{timeouts}-{Raced}";
         var version = await RequireAsync(name, cancellationToken).ConfigureAwait(false);
         var (winners, allWrites) = await WriteConcurrentlyAsync(name, version, cancellationToken).ConfigureAwait(false);
         if (winners.Count > 1)
@@ -183,29 +189,47 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
     // deletes it if it may. Without that permission, only the first probes race, so a failure is recorded in the bucket for all later ones.
     private async Task<string?> CreateRaceAsync(CancellationToken cancellationToken)
     {
-        const string remedy = $"Ceph with versioning is reported to do that. Once the server is fixed, delete the objects {CreatedTwice} and {Created}*.";
         if (await ReadAsync(CreatedTwice, cancellationToken).ConfigureAwait(false) is not null)
-            return $"An earlier probe found that several concurrent writes with If-None-Match: * were accepted. {remedy}";
+            return $"An earlier probe found that several concurrent writes with If-None-Match: * were accepted. {CreatedTwiceRemedy}";
         if ((await ListAsync(Created, after: null, continuation: null, MostCreated, cancellationToken).ConfigureAwait(false)).Lines.Count >= MostCreated)
             return null;
+        return await RepeatOnTimeoutAsync(_ => CreateRaceOnceAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<string?> CreateRaceOnceAsync(CancellationToken cancellationToken)
+    {
         var name = $"{Created}{RandomNumberGenerator.GetHexString(16, lowercase: true)}-{Raced}";
         var (winners, allWrites) = await WriteConcurrentlyAsync(name, null, cancellationToken).ConfigureAwait(false);
         if (winners.Count > 1)
         {
             await TryAsync(WriteAsync(CreatedTwice, null, cancellationToken)).ConfigureAwait(false);
-            return $"{winners.Count} of {racers} concurrent writes with If-None-Match: * were accepted. {remedy}";
+            return $"{winners.Count} of {racers} concurrent writes with If-None-Match: * were accepted. {CreatedTwiceRemedy}";
         }
 
-        if (winners is [var version])
-            await TryAsync(bucket.TryDeleteAsync(name, version, cancellationToken)).ConfigureAwait(false);
+        await TryAsync(DeleteCreatedAsync(name, winners, cancellationToken)).ConfigureAwait(false);
         await allWrites.ConfigureAwait(false);
         return null;
     }
 
-    // SeaweedFS lets all losers of a race wait for the same growing pauses. If they collide after each pause, the last ones time out.
-    private Task<string?> RepeatOnTimeoutAsync(Func<CancellationToken, Task<string?>> race, CancellationToken cancellationToken)
+    // The winner's response may have timed out. Its object must go too, because the objects that remain make later probes skip the race.
+    private async Task DeleteCreatedAsync(string name, List<BlobVersion> winners, CancellationToken cancellationToken)
     {
-        return Retry.RunAsync(() => new ValueTask<string?>(race(cancellationToken)), PauseAfterRace, time, cancellationToken).AsTask();
+        if (winners is [var version])
+        {
+            await bucket.TryDeleteAsync(name, version, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        var created = await ReadAsync(name, cancellationToken).ConfigureAwait(false);
+        if (created is { } blob)
+            await bucket.TryDeleteAsync(name, blob.Version, cancellationToken).ConfigureAwait(false);
+    }
+
+    // SeaweedFS lets all losers of a race wait for the same growing pauses. If they collide after each pause, the last ones time out.
+    private Task<string?> RepeatOnTimeoutAsync(Func<int, Task<string?>> race, CancellationToken cancellationToken)
+    {
+        var attempts = 0;
+        return Retry.RunAsync(() => new ValueTask<string?>(race(attempts++)), PauseAfterRace, time, cancellationToken).AsTask();
 
         static TimeSpan? PauseAfterRace(Exception failure, int failures) =>
             failure is RegionUnavailableException { Reason: RegionFailure.TimedOut } && failures + 1 < RaceAttempts ? TimeSpan.Zero : null;
