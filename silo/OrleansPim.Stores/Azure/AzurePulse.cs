@@ -54,13 +54,7 @@ internal sealed class AzurePulse(BlobContainerClient container)
         {
             if ((expected ?? await PrepareAsync(cancellationToken).ConfigureAwait(false)) is not { } version)
                 return null;
-            var pages = new byte[(ContentAt + content.Length + PageLength - 1) / PageLength * PageLength];
-            BinaryPrimitives.WriteInt32LittleEndian(pages, content.Length);
-            content.CopyTo(pages.AsMemory(ContentAt));
-            using var stream = new MemoryStream(pages, writable: false);
-            var options = new PageBlobUploadPagesOptions { Conditions = new PageBlobRequestConditions { IfMatch = AzureVersion.Expected(version) } };
-            var answer = await _pages.UploadPagesAsync(stream, offset: 0, options, cancellationToken).ConfigureAwait(false);
-            return AzureVersion.Of(answer.Value.ETag);
+            return await WritePagesAsync(content, version, cancellationToken).ConfigureAwait(false);
         }
         catch (RequestFailedException failure) when (AzureFailure.IsLostRace(failure) || IsRefusal(failure))
         {
@@ -72,17 +66,33 @@ internal sealed class AzurePulse(BlobContainerClient container)
     private static bool IsRefusal(RequestFailedException failure) =>
         failure.Status is 400 or 409 && failure.ErrorCode != BlobErrorCode.ContainerBeingDeleted;
 
+    private async Task<BlobVersion> WritePagesAsync(ReadOnlyMemory<byte> content, BlobVersion expected, CancellationToken cancellationToken)
+    {
+        var pages = new byte[(ContentAt + content.Length + PageLength - 1) / PageLength * PageLength];
+        BinaryPrimitives.WriteInt32LittleEndian(pages, content.Length);
+        content.CopyTo(pages.AsMemory(ContentAt));
+        using var stream = new MemoryStream(pages, writable: false);
+        var options = new PageBlobUploadPagesOptions { Conditions = new PageBlobRequestConditions { IfMatch = AzureVersion.Expected(expected) } };
+        var answer = await _pages.UploadPagesAsync(stream, offset: 0, options, cancellationToken).ConfigureAwait(false);
+        return AzureVersion.Of(answer.Value.ETag);
+    }
+
     // An existing but invalid pulse is overwritten: its creation was interrupted, or the guard's lease was broken.
     private async Task<BlobVersion?> PrepareAsync(CancellationToken cancellationToken)
     {
         var pages = await ReadPagesAsync(cancellationToken).ConfigureAwait(false);
         if (pages is { } there && await CountsAsync(there, cancellationToken).ConfigureAwait(false))
             return null;
-        await GuardAsync(cancellationToken).ConfigureAwait(false);
 
         // The write expects the version that was found invalid, because another writer may have created the pulse since.
-        if (pages is { } useless)
-            return useless.Version;
+        var invalid = pages?.Version;
+
+        // The new lease would make a count from before a restore valid again, and so hide that restore.
+        if (pages is { } stale && LengthIn(stale) != 0)
+            invalid = await WritePagesAsync(ReadOnlyMemory<byte>.Empty, stale.Version, cancellationToken).ConfigureAwait(false);
+        await GuardAsync(cancellationToken).ConfigureAwait(false);
+        if (invalid is not null)
+            return invalid;
         var options = new PageBlobCreateOptions { Conditions = new PageBlobRequestConditions { IfNoneMatch = ETag.All } };
         return AzureVersion.Of((await _pages.CreateAsync(Length, options, cancellationToken).ConfigureAwait(false)).Value.ETag);
     }

@@ -132,6 +132,23 @@ public sealed class AzurePulseTests(ProtectedAccountFixture fixture) : IClassFix
         Assert.False(await _account.TryRestoreBlocksAsync(_options.Container!, then, Stop));
     }
 
+    /// <summary>A late first write finds the lease broken. The retention stands for any failure between its lease and its pages.</summary>
+    [Fact]
+    public async Task A_first_write_that_fails_after_a_restore_does_not_bring_the_old_pulse_back()
+    {
+        await _store.TryWriteAsync(IRegionStore.Pulse, Content(7), null, Stop);
+        var then = await _account.CopyBlocksAsync(_options.Container!, Stop);
+        var guard = new BlobContainerClient(_options.ConnectionString, _options.Container).GetBlobClient("cluster/pulse.guard");
+        await guard.GetBlobLeaseClient().BreakAsync(TimeSpan.Zero, cancellationToken: Stop);
+        Assert.True(await _account.TryRestoreBlocksAsync(_options.Container!, then, Stop));
+        Assert.Null(await _store.ReadAsync(IRegionStore.Pulse, Stop));
+
+        _account.Immutability = Immutability.ContainerRetention;
+        Assert.Null(await _store.TryWriteAsync(IRegionStore.Pulse, Content(1), null, Stop));
+
+        Assert.Null(await _store.ReadAsync(IRegionStore.Pulse, Stop));
+    }
+
     /// <summary>Then the witness that everybody knows goes on alone.</summary>
     [Fact]
     public async Task Where_nothing_may_be_written_again_there_is_no_pulse_and_no_failure()
