@@ -34,6 +34,8 @@ internal sealed class ClassBatch(IReadOnlyList<TestClass> classes) : Job(classes
                 return $"passed in {message.ExecutionTime:0.0} s\n{message.Output}".TrimEnd();
             case "test-skipped":
                 return Fail($"skipped: {_currentTest}\n{message.Reason}");
+            case "test-not-run":
+                return Fail($"did not run: {_currentTest}");
             case "test-finished":
                 _currentTest = null;
                 return null;

@@ -37,6 +37,14 @@ public sealed partial class CiRules
         Assert.Equal(lines, RecordedTimes.Parse(lines).Format());
     }
 
+    [Theory, InlineData("PIM_LIFETIMES"), InlineData("PIM_FUZZ_INPUTS"), InlineData("PIM_ROLLOUT_STEPS")]
+    public void Run_clears_each_variable_that_can_shorten_it(string variable)
+    {
+        var lines = Repository.Read(".ci/run").Split('\n').Where(line => line.StartsWith("unset ", StringComparison.Ordinal));
+
+        Assert.Contains(variable, lines.SelectMany(line => line.Split(' ')));
+    }
+
     private static bool HasTests(SourceFile file) => file.Nodes<ClassDeclarationSyntax>()
         .Where(type => !type.Modifiers.Any(modifier => modifier.Text == "abstract"))
         .SelectMany(type => type.Members.OfType<MethodDeclarationSyntax>())

@@ -43,6 +43,14 @@ public sealed class JobResultTests : IDisposable
     }
 
     [Fact]
+    public void Explicit_test_that_did_not_run_fails_its_class()
+    {
+        var results = RunBatch(problem: null, BeginOne, Passed, BeginTest, """{"$type":"test-not-run"}""", End, BeginTwo, Passed, End);
+
+        Assert.False(results[0].HasPassed);
+    }
+
+    [Fact]
     public void Crash_names_the_running_test_and_fails_the_classes_that_did_not_run()
     {
         var results = RunBatch(Crash, BeginOne, Passed, BeginTest);
