@@ -19,8 +19,8 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
     /// <summary>The end of the name of the object that writers race for.</summary>
     public const string Raced = "probe.s3-race";
 
-    /// <summary>About the largest number of the probe's objects.</summary>
-    public const int MostObjects = 13 + MostCreated;
+    /// <summary>About the largest number of the probe's objects. Each repetition of the two races may add one.</summary>
+    public const int MostObjects = 13 + MostCreated + (2 * (RaceAttempts - 1));
 
     /// <summary>How many objects of creation races a probe must find to skip its own. They remain if the credentials cannot delete.</summary>
     public const int MostCreated = 8;

@@ -4,7 +4,7 @@ using OrleansPim.Stores.S3;
 
 namespace OrleansPim.Tests.Stores.S3;
 
-/// <summary>Goal: a race that timed out never counts as passed. Method: a bucket in memory, which applies racing writes although they time out.</summary>
+/// <summary>Goal: timeouts do not weaken the races of a probe. Method: a bucket in memory, which applies racing writes although they time out.</summary>
 public sealed class S3ProbeTimeoutTests
 {
     private const int Racers = 2;
