@@ -18,9 +18,8 @@ internal sealed class StoreCheck(ICloudRegionStore store, CheckSteps steps)
     private const int Burst = 20;
 
     private const string Prefix = "check/";
-    private const int Racers = 8;
-    private const int Races = 3;
 
+    private static readonly RaceSize Race = new(Writers: 8, Rounds: 3);
     private static readonly byte[] One = [1];
     private static readonly byte[] Two = [2];
 
@@ -82,13 +81,14 @@ internal sealed class StoreCheck(ICloudRegionStore store, CheckSteps steps)
     private async Task RaceAsync(CancellationToken cancellationToken)
     {
         var key = Key("race");
+        var (racers, rounds) = store is S3RegionStore bucket ? bucket.Adapt(Race) : Race;
         BlobVersion? version = null;
-        for (var race = 0; race < Races; race++)
+        for (var race = 0; race < rounds; race++)
         {
-            var results = await Task.WhenAll(Enumerable.Range(0, Racers)
+            var results = await Task.WhenAll(Enumerable.Range(0, racers)
                 .Select(racer => store.TryWriteAsync(key, new[] { (byte)racer }, version, cancellationToken).AsTask())).ConfigureAwait(false);
-            var winners = Enumerable.Range(0, Racers).Where(racer => results[racer] is not null).ToList();
-            Expect(winners.Count == 1, $"{winners.Count} of {Racers} concurrent writes with the same condition were accepted.");
+            var winners = Enumerable.Range(0, racers).Where(racer => results[racer] is not null).ToList();
+            Expect(winners.Count == 1, $"{winners.Count} of {racers} concurrent writes with the same condition were accepted.");
             version = results[winners[0]];
             await ExpectBlobAsync(key, [(byte)winners[0]], version!.Value, cancellationToken).ConfigureAwait(false);
         }

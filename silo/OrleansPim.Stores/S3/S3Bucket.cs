@@ -21,6 +21,9 @@ internal sealed class S3Bucket(S3Connections connections, string name, string? o
     /// <summary>The name of the bucket.</summary>
     public string Name => name;
 
+    /// <summary>What the server's responses have revealed.</summary>
+    public S3Findings Findings => connections.Findings;
+
     /// <summary>Returns another bucket of the same account.</summary>
     public S3Bucket Beside(string other) => new(connections, other, _owner);
 

@@ -47,6 +47,9 @@ internal sealed class S3Findings(TimeProvider time)
     /// <summary>Tells whether a response is the service's own. A proxy's or a login page's has no request id.</summary>
     public static bool IsOwn(HttpResponseMessage answer) => answer.Headers.Contains("x-amz-request-id");
 
+    /// <summary>Adapts the size of a race to the server that has responded last.</summary>
+    public RaceSize Adapt(RaceSize size) => _isSeaweed ? size.ForSeaweed() : size;
+
     /// <summary>Records a response.</summary>
     public void See(HttpRequestMessage request, HttpResponseMessage answer)
     {

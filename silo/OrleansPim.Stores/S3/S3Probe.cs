@@ -9,7 +9,7 @@ namespace OrleansPim.Stores.S3;
 /// only on a result that no concurrent probe can cause. Only the race of creations needs a new object each time; see <see cref="CreateRaceAsync"/>.
 /// </remarks>
 /// <param name="bucket">The bucket.</param>
-/// <param name="racers">The number of concurrent writes in the race.</param>
+/// <param name="racers">The number of concurrent writes in a race, unless the server needs fewer.</param>
 /// <param name="time">The clock.</param>
 internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
 {
@@ -45,6 +45,9 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
         $"Ceph with versioning is reported to do that. Once the server is fixed, delete the objects {CreatedTwice} and {Created}*.";
 
     private static readonly string[] ListedNames = [.. new[] { "B", "a", "a!", "a-b", "a.b", "a/b", "a0" }.Select(key => Listed + S3ObjectName.Of(key))];
+
+    // The steps before the races have revealed the server.
+    private RaceSize Race => bucket.Findings.Adapt(new RaceSize(racers, Rounds: 1));
 
     /// <summary>Runs all steps.</summary>
     /// <returns>The reason why the bucket cannot be a region, or <see langword="null"/> if it can.</returns>
@@ -171,16 +174,27 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
 
     // At most one write may win; none does if another process's probe won. This finds most servers whose check and write are not atomic, but not all.
     private Task<string?> RaceAsync(CancellationToken cancellationToken) =>
-        RepeatOnTimeoutAsync(timeouts => RaceOnceAsync(timeouts, cancellationToken), cancellationToken);
+        RepeatOnTimeoutAsync(timeouts => RaceAllRoundsAsync(timeouts, cancellationToken), cancellationToken);
 
-    private async Task<string?> RaceOnceAsync(int timeouts, CancellationToken cancellationToken)
+    private async Task<string?> RaceAllRoundsAsync(int timeouts, CancellationToken cancellationToken)
     {
         // A write that timed out may still arrive, and would make all writes of the next attempt lose. So each attempt has its own object.
         var name = timeouts == 0 ? "cluster.~" + Raced : $"{Prefix}{timeouts}-{Raced}";
+        for (var round = 0; round < Race.Rounds; round++)
+        {
+            if (await RaceOnceAsync(name, cancellationToken).ConfigureAwait(false) is { } defect)
+                return defect;
+        }
+
+        return null;
+    }
+
+    private async Task<string?> RaceOnceAsync(string name, CancellationToken cancellationToken)
+    {
         var version = await RequireAsync(name, cancellationToken).ConfigureAwait(false);
         var (winners, allWrites) = await WriteConcurrentlyAsync(name, version, cancellationToken).ConfigureAwait(false);
         if (winners.Count > 1)
-            return $"{winners.Count} of {racers} concurrent writes with the same If-Match were accepted.";
+            return $"{winners.Count} of {Race.Writers} concurrent writes with the same If-Match were accepted.";
         await allWrites.ConfigureAwait(false);
         return null;
     }
@@ -203,7 +217,7 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
         if (winners.Count > 1)
         {
             await TryAsync(WriteAsync(CreatedTwice, null, cancellationToken)).ConfigureAwait(false);
-            return $"{winners.Count} of {racers} concurrent writes with If-None-Match: * were accepted. {CreatedTwiceRemedy}";
+            return $"{winners.Count} of {Race.Writers} concurrent writes with If-None-Match: * were accepted. {CreatedTwiceRemedy}";
         }
 
         await TryAsync(DeleteCreatedAsync(name, winners, cancellationToken)).ConfigureAwait(false);
@@ -225,7 +239,7 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
             await bucket.TryDeleteAsync(name, blob.Version, cancellationToken).ConfigureAwait(false);
     }
 
-    // SeaweedFS lets all losers of a race wait for the same growing pauses. If they collide after each pause, the last ones time out.
+    // On SeaweedFS the writers of concurrent probes wait for each other, and the last ones may time out; see RaceSize.
     private Task<string?> RepeatOnTimeoutAsync(Func<int, Task<string?>> race, CancellationToken cancellationToken)
     {
         var attempts = 0;
@@ -239,7 +253,7 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
     private async Task<(List<BlobVersion> Winners, Task AllWrites)> WriteConcurrentlyAsync(
         string name, BlobVersion? expected, CancellationToken cancellationToken)
     {
-        var writes = Enumerable.Range(0, racers).Select(_ => WriteAsync(name, expected, cancellationToken)).ToList();
+        var writes = Enumerable.Range(0, Race.Writers).Select(_ => WriteAsync(name, expected, cancellationToken)).ToList();
         Task allWrites = Task.WhenAll(writes);
         await allWrites.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var results = await Task.WhenAll(writes.Where(write => write.IsCompletedSuccessfully)).ConfigureAwait(false);

@@ -129,6 +129,9 @@ public sealed class S3RegionStore : IRegionStore, ICloudRegionStore, IDisposable
     /// <summary>Closes the connections.</summary>
     public void Dispose() => _connections.Dispose();
 
+    /// <summary>Adapts the size of a race to the server, which is known after the probe.</summary>
+    internal RaceSize Adapt(RaceSize size) => _connections.Findings.Adapt(size);
+
     async Task<bool> ICloudRegionStore.IsEmptyAsync(CancellationToken cancellationToken) => await S3Listing.ReadAllAsync(_bucket, "", cancellationToken)
         .AllAsync(line => line.Name.StartsWith(S3Probe.Prefix, StringComparison.Ordinal), cancellationToken).ConfigureAwait(false);
 

@@ -174,9 +174,7 @@ public sealed class S3ProbeTests(S3Fixture s3)
         requests.Methods.Clear();
         var page = await store.ListAsync("", null, 1, Stop);
 
-        // SeaweedFS may let a race time out, and each repetition has one more shared object.
-        string[] ofRepetitions = [$"{S3Probe.Prefix}1-{S3Probe.Raced}", $"{S3Probe.Prefix}2-{S3Probe.Raced}"];
-        Assert.Equal(10, names.Except(ofRepetitions).Count());
+        Assert.Equal(10, names.Count);
         Assert.Equal(names, await server.NamesAsync(options.Bucket, Stop));
         Assert.Empty(page.Blobs);
         Assert.Null(page.After);

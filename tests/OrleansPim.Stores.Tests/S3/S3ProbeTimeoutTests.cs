@@ -4,10 +4,11 @@ using OrleansPim.Stores.S3;
 
 namespace OrleansPim.Tests.Stores.S3;
 
-/// <summary>Goal: timeouts do not weaken the races of a probe. Method: a bucket in memory, which applies racing writes although they time out.</summary>
+/// <summary>Goal: the races of a probe avoid timeouts, and are not weakened by them. Method: a bucket in memory, behind a faulty network.</summary>
 public sealed class S3ProbeTimeoutTests
 {
     private const int Racers = 2;
+    private const string Seaweed = "SeaweedFS 30GB 4.18";
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -56,6 +57,43 @@ public sealed class S3ProbeTimeoutTests
             changedLate = path;
             throw new TimeoutException();
         }
+    }
+
+    /// <summary>SeaweedFS may admit only one waiting write after each of its growing pauses, so that the eighth misses the default timeout.</summary>
+    [Fact]
+    public async Task No_race_on_SeaweedFS_has_more_than_three_writers()
+    {
+        using var server = new MemoryS3 { ServerName = Seaweed };
+        var creations = 0;
+        var replacements = 0;
+        var inner = new RacingWrites(server, "s3-create-", "If-None-Match", (_, apply) => CountAsync(ref creations, apply));
+        var outer = new RacingWrites(inner, S3Probe.Raced, "If-Match", (_, apply) => CountAsync(ref replacements, apply));
+        using var store = new S3RegionStore(MemoryS3.NewOptions(), outer, TimeProvider.System);
+
+        await store.ProbeAsync(Stop);
+
+        Assert.Equal((3, 2 * 3), (creations, replacements));
+
+        static Task<HttpResponseMessage> CountAsync(ref int count, Func<Task<HttpResponseMessage>> apply)
+        {
+            Interlocked.Increment(ref count);
+            return apply();
+        }
+    }
+
+    [Fact]
+    public async Task SeaweedFS_that_passes_only_the_first_round_is_refused()
+    {
+        var writes = 0;
+        using var server = new MemoryS3 { ServerName = Seaweed };
+        using var store = new S3RegionStore(MemoryS3.NewOptions(), new RacingWrites(server, S3Probe.Raced, "If-Match", RespondAsync), TimeProvider.System);
+
+        var failure = await Assert.ThrowsAsync<RegionUnavailableException>(() => store.ProbeAsync(Stop));
+
+        Assert.Contains("3 of 3 concurrent writes with the same If-Match were accepted", failure.Message, StringComparison.Ordinal);
+
+        Task<HttpResponseMessage> RespondAsync(string path, Func<Task<HttpResponseMessage>> apply) =>
+            Interlocked.Increment(ref writes) <= 3 ? apply() : Task.FromResult(Tampering.Answer(HttpStatusCode.OK));
     }
 
     private static S3RegionStore Open(RacingWrites network) => new(MemoryS3.NewOptions(), network, TimeProvider.System, Racers);

@@ -15,6 +15,9 @@ internal sealed class MemoryS3 : HttpMessageHandler
     private readonly SortedDictionary<string, (byte[] Body, string ETag)> _objects = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _versions = new(StringComparer.Ordinal);
 
+    /// <summary>The header <c>Server</c> of each response, or <see langword="null"/> for none.</summary>
+    public string? ServerName { get; init; }
+
     /// <summary>Whether ETags are unrelated to the body.</summary>
     public bool HasOpaqueETags { get; init; }
 
@@ -65,8 +68,12 @@ internal sealed class MemoryS3 : HttpMessageHandler
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken);
+        HttpResponseMessage response;
         lock (_gate)
-            return Respond(request, body);
+            response = Respond(request, body);
+        if (ServerName is not null)
+            response.Headers.TryAddWithoutValidation("Server", ServerName);
+        return response;
     }
 
     private static HttpResponseMessage Response(HttpStatusCode status, byte[] body, string? etag = null)
