@@ -8,7 +8,7 @@ internal readonly record struct RaceSize(int Writers, int Rounds)
     /// <summary>The most writers that race on SeaweedFS.</summary>
     public const int SeaweedWriters = 3;
 
-    /// <summary>Returns a size that finds a faulty SeaweedFS at least as often, and does not time out on a correct one.</summary>
+    /// <summary>Returns a size with fewer writers and more rounds. It does not time out on SeaweedFS, unless other processes join the race.</summary>
     /// <remarks>
     /// SeaweedFS 4.18 locks the object, and all losers retry after the same growing pauses. Often only one gets the lock each time, so the third write
     /// waits 4.5 s and the eighth over 30 s. On SeaweedFS 4.09, whose conditions are not atomic, three writers reveal that almost as often as eight.

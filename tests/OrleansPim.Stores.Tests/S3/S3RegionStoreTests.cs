@@ -13,7 +13,7 @@ public sealed class S3RegionStoreTests(S3Fixture s3) : RegionStoreContract
 
     protected override int IncrementsPerWriter => 2;
 
-    // SeaweedFS admits about one racer a second, so the last of 32 would come close to the network timeout.
+    // SeaweedFS may admit only one racer after each of its growing pauses (see RaceSize), so the last of 32 would come close to the network timeout.
     protected override int Racers => 8;
 
     public override async ValueTask InitializeAsync()
@@ -29,7 +29,7 @@ public sealed class S3RegionStoreTests(S3Fixture s3) : RegionStoreContract
         await base.DisposeAsync();
     }
 
-    // SeaweedFS makes the losers of a race sleep for a second, so these probes have a single racer. S3ProbeTests runs the race.
+    // SeaweedFS makes the losers of a race sleep for seconds, so these probes have a single racer. S3ProbeTests runs the race.
     protected override IRegionStore NewMissingStore()
     {
         var options = S3Fixture.OptionsOf(_server.Endpoint, s3.NewName());
