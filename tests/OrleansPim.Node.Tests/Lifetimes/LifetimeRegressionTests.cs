@@ -339,6 +339,25 @@ public sealed class LifetimeRegressionTests
         clean-up ann 70
         """);
 
+    /// <summary>Lifetime 114132: the restore writes a new ledger that only reserves the erased id, and the vault then loses the account's end.</summary>
+    [Fact]
+    public Task The_printed_command_settles_the_fork_of_an_erased_account_whose_end_is_damaged() => RunAsync("""
+        node
+        join ann Token Listing
+        leave 1
+        backup
+        days 40
+        backup
+        regions Lost Lost Lost
+        recover Offline
+        backup
+        damage-pack 2
+        days 1
+        backup
+        restart
+        backup
+        """);
+
     private static async Task RunAsync(string script, Func<Lifetime, Func<Task>, Task>? around = null)
     {
         if (await Lifetime.RunAsync(Script.Parse(script), around) is { } failure)

@@ -145,9 +145,9 @@ internal sealed partial class Operator(Lifetime life)
         await life.Checker.AuditAsync(revived);
         await RunAsync(line);
         life.Record(revived.Existence, Value.Absent, isAcknowledged: true);
-
-        bool MayBeErased(Fact existence) => !existence.Wanted.Exists && life.Now - existence.LastAcknowledgedAt > TimeSpan.FromDays(30);
     }
+
+    private bool MayBeErased(Fact existence) => !existence.Wanted.Exists && life.Now - existence.LastAcknowledgedAt > TimeSpan.FromDays(30);
 
     // Follows the advice that has a condition which only the operator knows.
     private async Task<bool> TryPrepareAsync(string advice)
@@ -233,11 +233,11 @@ internal sealed partial class Operator(Lifetime life)
         throw new Violation(Rule.ItEnds, $"These findings stay after their commands: {string.Join(", ", findings.Select(finding => finding.Kind))}.");
     }
 
-    // The output says which options a cluster needs. Only a returned pack explains a fork, so any other fork stays, and fails the lifetime.
+    // The output says which options a cluster needs. A fork that the operator cannot explain stays, and fails the lifetime.
     private async Task RunNextAsync(string line)
     {
         var settlesFork = line.Contains(" accept-fork ", StringComparison.Ordinal) || RestoreOfMissingItems().IsMatch(line);
-        if (settlesFork && !_hasReturnedPack)
+        if (settlesFork && !_hasReturnedPack && !AcceptsForkOfErasedAccount(line))
             return;
         if (RestoreOfMissingItems().Match(line) is not { Success: true } restore)
         {
@@ -253,6 +253,13 @@ internal sealed partial class Operator(Lifetime life)
         // Another process has written, and a silo may answer from its memory for a few seconds.
         Service.Clock.Skip(TimeSpan.FromSeconds(6));
         await life.Checker.NoteRestoredAsync(life.Accounts.Single(account => account.Id == restore.Groups[1].Value));
+    }
+
+    // A recovery reserves an erased id with a new ledger. If the pack with the account's end is damaged later, the vault has only the old ledger.
+    private bool AcceptsForkOfErasedAccount(string line)
+    {
+        var account = life.Accounts.Find(account => line.Contains($" accept-fork {account.Id} ", StringComparison.Ordinal));
+        return account is not null && _damagedPacks.Count > 0 && MayBeErased(account.Existence);
     }
 
     private async Task AwaitRepairsAsync()
