@@ -341,7 +341,8 @@ public sealed class LifetimeRegressionTests
 
     /// <summary>Lifetime 114132: the restore writes a new ledger that only reserves the erased id, and the vault then loses the account's end.</summary>
     [Fact]
-    public Task The_printed_command_settles_the_fork_of_an_erased_account_whose_end_is_damaged() => RunAsync("""
+    public Task The_printed_command_settles_the_fork_of_an_erased_account_whose_end_is_damaged() => RunAsync(
+        """
         node
         join ann Token Listing
         leave 1
@@ -356,7 +357,12 @@ public sealed class LifetimeRegressionTests
         backup
         restart
         backup
-        """);
+        """,
+        async (life, live) =>
+        {
+            await live();
+            Assert.Equal(1, life.Operator.ForksOfErasedAccounts);
+        });
 
     private static async Task RunAsync(string script, Func<Lifetime, Func<Task>, Task>? around = null)
     {

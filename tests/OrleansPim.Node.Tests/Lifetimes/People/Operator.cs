@@ -27,6 +27,9 @@ internal sealed partial class Operator(Lifetime life)
 
     private readonly HashSet<string> _damagedPacks = [];
 
+    // The accounts that may have been erased when a pack was damaged after a loss.
+    private readonly HashSet<string> _mayLackEnd = [];
+
     private IAsyncEnumerator<string>? _work;
     private bool _hasReturnedPack;
 
@@ -39,6 +42,9 @@ internal sealed partial class Operator(Lifetime life)
     /// <summary>The accounts of which a command has said that no survivor has some of their photos.</summary>
     public HashSet<string> LackingPhotos { get; } = [];
 
+    /// <summary>How many forks the operator has accepted because a damaged pack may have had the account's end.</summary>
+    public int ForksOfErasedAccounts { get; private set; }
+
     private Deployment Service => life.Service;
 
     /// <summary>Makes the operator begin again with the doctor.</summary>
@@ -50,7 +56,12 @@ internal sealed partial class Operator(Lifetime life)
     }
 
     /// <summary>Records the damage of a pack. A second damage reverts the first, as if the pack were put back.</summary>
-    public void NoteDamage(string pack) => _hasReturnedPack |= !_damagedPacks.Add(pack);
+    public void NoteDamage(string pack)
+    {
+        _hasReturnedPack |= !_damagedPacks.Add(pack);
+        if (life.Survivors.Losses > 0)
+            _mayLackEnd.UnionWith(life.Accounts.Where(account => MayBeErased(account.Existence)).Select(account => account.Id));
+    }
 
     /// <summary>Takes the next action.</summary>
     /// <returns><see langword="false"/> if none was left, because the status is healthy.</returns>
@@ -82,6 +93,9 @@ internal sealed partial class Operator(Lifetime life)
 
     [GeneratedRegex(@"pim vault restore (\S+) --only-missing")]
     private static partial Regex RestoreOfMissingItems();
+
+    [GeneratedRegex(@"(\S+): .* has no change in common with the vault\.\s+.*\s+.*\s+Items: 0 only in the vault, 0 only in the regions, 0 with different")]
+    private static partial Regex ForkWithoutData();
 
     [GeneratedRegex("later: (pim .+)")]
     private static partial Regex CommandForLater();
@@ -222,7 +236,7 @@ internal sealed partial class Operator(Lifetime life)
                 yield return finding.Command!;
                 foreach (var next in FindCommands(result))
                 {
-                    await RunNextAsync(next);
+                    await RunNextAsync(next, result.Output);
                     yield return next;
                 }
             }
@@ -234,10 +248,10 @@ internal sealed partial class Operator(Lifetime life)
     }
 
     // The output says which options a cluster needs. A fork that the operator cannot explain stays, and fails the lifetime.
-    private async Task RunNextAsync(string line)
+    private async Task RunNextAsync(string line, string output)
     {
         var settlesFork = line.Contains(" accept-fork ", StringComparison.Ordinal) || RestoreOfMissingItems().IsMatch(line);
-        if (settlesFork && !_hasReturnedPack && !AcceptsForkOfErasedAccount(line))
+        if (settlesFork && !_hasReturnedPack && !TryExplainByLostEnd(line, output))
             return;
         if (RestoreOfMissingItems().Match(line) is not { Success: true } restore)
         {
@@ -256,10 +270,14 @@ internal sealed partial class Operator(Lifetime life)
     }
 
     // A recovery reserves an erased id with a new ledger. If the pack with the account's end is damaged later, the vault has only the old ledger.
-    private bool AcceptsForkOfErasedAccount(string line)
+    private bool TryExplainByLostEnd(string line, string output)
     {
-        var account = life.Accounts.Find(account => line.Contains($" accept-fork {account.Id} ", StringComparison.Ordinal));
-        return account is not null && _damagedPacks.Count > 0 && MayBeErased(account.Existence);
+        var ids = ForkWithoutData().Matches(output).Select(fork => fork.Groups[1].Value).Where(_mayLackEnd.Contains);
+        var id = ids.FirstOrDefault(one => line.Contains($" accept-fork {one} ", StringComparison.Ordinal));
+        if (id is null)
+            return false;
+        ForksOfErasedAccounts++;
+        return true;
     }
 
     private async Task AwaitRepairsAsync()
