@@ -4,11 +4,13 @@ using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Faults;
 
-/// <summary>Goal: a silo that dies or hangs costs seconds and no change. Method: real processes under load, on Azurite.</summary>
-/// <remarks>The tests that assert no time are <see cref="SiloLossTests"/>.</remarks>
-[Collection(AzuriteClusterCollection.Name)]
+/// <summary>Goal: a silo that dies or hangs costs seconds and no change. Method: real processes under load, on folders.</summary>
+/// <remarks>
+/// After a silo is lost, every read asks a quorum. Three Azurites would then take half of two cores from the silos, and the times would measure them.
+/// The tests that assert no time are <see cref="SiloLossTests"/>.
+/// </remarks>
 [Trait("Category", "Fault")]
-public sealed class SiloFaultTests(AzuriteCluster cluster) : IDisposable
+public sealed class SiloFaultTests(FolderCluster cluster) : IClassFixture<FolderCluster>, IDisposable
 {
     private const int Subscribers = 9;
     private const int Warm = 60;
@@ -56,7 +58,7 @@ public sealed class SiloFaultTests(AzuriteCluster cluster) : IDisposable
         var reading = load.ReadFromAsync(alone, enough.Token);
 
         var fault = Stopwatch.GetTimestamp();
-        await victim.SignalAsync("STOP");
+        await cluster.Processes.SuspendAsync(victim);
         long woken;
         try
         {
