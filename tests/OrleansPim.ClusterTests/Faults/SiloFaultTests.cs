@@ -7,8 +7,9 @@ namespace OrleansPim.ClusterTests.Faults;
 /// <summary>Goal: a silo that dies or hangs costs seconds and no change. Method: real processes under load, on folders.</summary>
 /// <remarks>
 /// After a silo is lost, every read asks a quorum. Three Azurites would then take half of two cores from the silos, and the times would measure them.
-/// The tests that assert no time are <see cref="SiloLossTests"/>.
+/// The tests that assert no time are <see cref="SiloLossTests"/> and <see cref="AzuriteSiloLossTests"/>.
 /// </remarks>
+[CollectionDefinition(nameof(SiloFaultTests), DisableParallelization = true), Collection(nameof(SiloFaultTests))]
 [Trait("Category", "Fault")]
 public sealed class SiloFaultTests(FolderCluster cluster) : IClassFixture<FolderCluster>, IDisposable
 {

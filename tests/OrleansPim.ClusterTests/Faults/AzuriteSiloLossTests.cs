@@ -1,0 +1,31 @@
+using System.Diagnostics;
+using OrleansPim.ClusterTests.Clusters;
+
+namespace OrleansPim.ClusterTests.Faults;
+
+/// <summary>Goal: a silo that dies amid requests to Azure costs no change. Method: real processes under unpaced writes, on Azurite.</summary>
+[Collection(AzuriteClusterCollection.Name)]
+[Trait("Category", "Fault")]
+[Trait("Category", "Slow")]
+[Trait("Category", "Heavy")]
+public sealed class AzuriteSiloLossTests(AzuriteCluster cluster)
+{
+    private const int Subscribers = 9;
+    private const int Warm = 60;
+
+    [Fact]
+    public async Task Others_take_over_from_a_killed_silo_and_phones_see_their_own_writes()
+    {
+        await cluster.IsWholeAsync();
+        await using var load = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
+        load.RequireOwnWrites();
+        var victim = await cluster.FindBusiestSiloAsync(load, Warm);
+
+        var fault = Stopwatch.GetTimestamp();
+        await victim.KillAsync();
+
+        await load.EachAcknowledgesAsync(cluster.Processes);
+        await load.AcknowledgesAsync(Warm, cluster.Processes);
+        await load.StopAsync(fault, "kill -9 of a silo on Azurite, with patient timeouts");
+    }
+}
