@@ -95,7 +95,7 @@ internal sealed partial class Operator(Lifetime life)
     private static partial Regex RestoreOfMissingItems();
 
     [GeneratedRegex(@"(\S+): .* has no change in common with the vault\.\s+.*\s+.*\s+Items: 0 only in the vault, 0 only in the regions, 0 with different")]
-    private static partial Regex ForkWithoutData();
+    private static partial Regex ForkWithoutDifferences();
 
     [GeneratedRegex("later: (pim .+)")]
     private static partial Regex CommandForLater();
@@ -272,9 +272,15 @@ internal sealed partial class Operator(Lifetime life)
     // A recovery reserves an erased id with a new ledger. If the pack with the account's end is damaged later, the vault has only the old ledger.
     private bool TryExplainByLostEnd(string line, string output)
     {
-        var ids = ForkWithoutData().Matches(output).Select(fork => fork.Groups[1].Value).Where(_mayLackEnd.Contains);
+        var ids = ForkWithoutDifferences().Matches(output).Select(fork => fork.Groups[1].Value).Where(_mayLackEnd.Contains);
         var id = ids.FirstOrDefault(one => line.Contains($" accept-fork {one} ", StringComparison.Ordinal));
         if (id is null)
+            return false;
+
+        // A later recovery may have brought the account back.
+        var existence = life.Accounts.Single(account => account.Id == id).Existence;
+        var isStillErased = MayBeErased(existence) && existence.Certain == Value.Absent;
+        if (!isStillErased)
             return false;
         ForksOfErasedAccounts++;
         return true;
