@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using OrleansPim.ClusterTests.Clusters;
 
 namespace OrleansPim.ClusterTests.Faults;
@@ -18,14 +17,7 @@ public sealed class AzuriteSiloLossTests(AzuriteCluster cluster)
     {
         await cluster.IsWholeAsync();
         await using var load = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
-        load.RequireOwnWrites();
-        var victim = await cluster.FindBusiestSiloAsync(load, Warm);
 
-        var fault = Stopwatch.GetTimestamp();
-        await victim.KillAsync();
-
-        await load.EachAcknowledgesAsync(cluster.Processes);
-        await load.AcknowledgesAsync(Warm, cluster.Processes);
-        await load.StopAsync(fault, "kill -9 of a silo on Azurite, with patient timeouts");
+        await cluster.KillBusiestSiloAsync(load, Warm);
     }
 }

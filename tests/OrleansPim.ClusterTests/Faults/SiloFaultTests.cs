@@ -14,7 +14,6 @@ namespace OrleansPim.ClusterTests.Faults;
 public sealed class SiloFaultTests(FolderCluster cluster) : IClassFixture<FolderCluster>, IDisposable
 {
     private const int Subscribers = 9;
-    private const int Warm = 60;
 
     /// <summary>After a failure, prints the cluster's logs.</summary>
     public void Dispose()
@@ -31,15 +30,10 @@ public sealed class SiloFaultTests(FolderCluster cluster) : IClassFixture<Folder
     {
         await cluster.IsWholeAsync();
         await using var load = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
-        load.RequireOwnWrites();
-        var victim = await cluster.FindBusiestSiloAsync(load, FaultTestSettings.WarmUp);
 
-        var fault = Stopwatch.GetTimestamp();
-        await victim.KillAsync();
-        await Task.WhenAll(load.EachAcknowledgesAsync(cluster.Processes), ClusterLoad.ForAsync(FaultTestSettings.Watch));
-        await load.AcknowledgesAsync(Warm, cluster.Processes);
+        var recovery = await cluster.KillBusiestSiloAsync(load, FaultTestSettings.WarmUp, FaultTestSettings.Watch);
 
-        FaultTestSettings.AssertPromise(await load.StopAsync(fault, "kill -9 of a silo"), FaultTestSettings.AfterKill);
+        FaultTestSettings.AssertPromise(recovery, FaultTestSettings.AfterKill);
     }
 
     /// <summary>Goal: a hung silo is replaced, and answers nothing from the past when it wakes up. Method: SIGSTOP, and a client that asks it alone.</summary>

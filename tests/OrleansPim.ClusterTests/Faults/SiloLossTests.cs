@@ -36,15 +36,8 @@ public sealed class SiloLossTests(FolderCluster cluster) : IClassFixture<FolderC
     {
         await cluster.IsWholeAsync();
         await using var load = await ClusterLoad.StartAsync(subscribers: 3, ClusterLoad.ShortPause, cluster.Gateways);
-        load.RequireOwnWrites();
-        var victim = await cluster.FindBusiestSiloAsync(load, Warm);
 
-        var fault = Stopwatch.GetTimestamp();
-        await victim.KillAsync();
-
-        await load.EachAcknowledgesAsync(cluster.Processes);
-        await load.AcknowledgesAsync(Warm, cluster.Processes);
-        await load.StopAsync(fault, "kill -9 of a silo, with patient timeouts");
+        await cluster.KillBusiestSiloAsync(load, Warm);
     }
 
     /// <summary>Goal: no phone waits for the membership or misses its own write. Method: a silo pauses, is cut off, and returns without an eviction.</summary>
