@@ -9,10 +9,10 @@ namespace OrleansPim.ClusterTests.Operators;
 [Trait("Category", "Slow")]
 public sealed class LogTests
 {
-    // Names that occur nowhere else.
-    private const string Subscriber = "zaphod.4917";
-    private const string Item = "trillian-5523";
-    private const string Text = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:trillian-5523\r\nFN:Marvin 8841\r\nN:Marvin;;;;\r\nEND:VCARD\r\n";
+    // Names that occur nowhere else. The numbers are long, so that no timestamp, port or hash contains one by chance.
+    private const string Subscriber = "zaphod.491730826554";
+    private const string Item = "trillian-552369047118";
+    private const string Text = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:trillian-552369047118\r\nFN:Marvin 884175203966\r\nN:Marvin;;;;\r\nEND:VCARD\r\n";
 
     [Fact]
     public async Task Log_names_neither_subscribers_nor_items_nor_contents_and_leads_to_the_trace()
@@ -35,7 +35,7 @@ public sealed class LogTests
             Assert.Matches("^[0-9a-f]{16}$", line.RootElement.GetProperty("span_id").GetString());
         }
 
-        foreach (var secret in new[] { "zaphod", "4917", "trillian", "5523", "Marvin", "8841" })
+        foreach (var secret in new[] { "zaphod", "491730826554", "trillian", "552369047118", "Marvin", "884175203966" })
             Assert.False(node.Log.Contains(secret), $"{secret}:\n{node.Log}");
     }
 
@@ -61,7 +61,7 @@ public sealed class LogTests
         using (RegionLock.Take(node.RegionFolder("beta")))
         using (RegionLock.Take(node.RegionFolder("gamma")))
         {
-            var refused = await phone.TryPutContactAsync($"{Item}.vcf", Text.Replace("8841", "8841-b", StringComparison.Ordinal));
+            var refused = await phone.TryPutContactAsync($"{Item}.vcf", Text.Replace("884175203966", "884175203966-b", StringComparison.Ordinal));
             Assert.Equal(503, (int?)refused?.Status);
         }
 

@@ -7,9 +7,9 @@ namespace OrleansPim.ClusterTests.Operators;
 [Trait("Category", "Slow")]
 public sealed class TraceTests
 {
-    // Occurs nowhere else.
-    private const string Subscriber = "zaphod.7731";
-    private const string Contact = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Marvin 8841\r\nN:Marvin;;;;\r\nEND:VCARD\r\n";
+    // Names that occur nowhere else. The numbers are long, so that no timestamp, port or hash contains one by chance.
+    private const string Subscriber = "zaphod.773158604292";
+    private const string Contact = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Marvin 884175203966\r\nN:Marvin;;;;\r\nEND:VCARD\r\n";
 
     [Theory, InlineData("http"), InlineData("grpc")]
     public async Task Put_is_one_trace_with_spans_of_gateway_grain_and_each_regions_write(string protocol)
@@ -43,7 +43,7 @@ public sealed class TraceTests
             Assert.Contains(commit, Above(trace, write));
             Assert.Same(root, Above(trace, write)[^1]);
         });
-        foreach (var secret in new[] { "zaphod", "7731", "Marvin", "8841", "a.vcf" })
+        foreach (var secret in new[] { "zaphod", "773158604292", "Marvin", "884175203966", "a.vcf" })
             Assert.DoesNotContain(secret, collector.RawText, StringComparison.OrdinalIgnoreCase);
     }
 

@@ -41,7 +41,7 @@ public sealed class LostSegmentTests
         Assert.Equal((503, 0, 0, 207, 207), (held.Code, preview.ExitCode, accepted.ExitCode, list.Code, sync.Code));
         Assert.Contains("Lost in every region: entries", accepted.Output, StringComparison.Ordinal);
         Assert.InRange(list.Hrefs.Count, Contacts - 40, Contacts);
-        Assert.DoesNotContain("404", sync.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain(" 404 ", sync.Text, StringComparison.Ordinal);
         Assert.Equal((1, 0), (gap.ExitCode, past.ExitCode));
         Assert.Contains("state at that time is unknown. You can restore to an entry up to", gap.Error, StringComparison.Ordinal);
         Assert.Equal(201, (await phone.PutCardAsync("new.vcf", Samples.Card("new"))).Code);

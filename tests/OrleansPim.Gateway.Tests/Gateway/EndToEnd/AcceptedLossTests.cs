@@ -31,7 +31,7 @@ public sealed class AcceptedLossTests(GatewayHost host)
 
         Assert.Equal((HeldReason.TokenAhead, 2L, 5L, 3L), (loss.Reason, loss.Sequence, loss.Witnessed, loss.MayBeMissing));
         Assert.Equal([phone.Contacts + "e.vcf"], sync.Hrefs);
-        Assert.DoesNotContain("404", sync.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain(" 404 ", sync.Text, StringComparison.Ordinal);
         Assert.Equal((207, 0), (next.Code, next.Hrefs.Count));
         Assert.Equal([phone.Contacts + "e.vcf"], (await phone.SyncAsync(phone.Contacts, old)).Hrefs);
     }

@@ -98,7 +98,7 @@ public sealed class DiscoveryTests(GatewayHost host)
 
         Assert.Equal(404, full.PropertyStatus(phone.Contacts, XName.Get("x", "urn:example")));
         Assert.Equal("contacts", full.Property(phone.Contacts, Dav + "displayname")!.Value);
-        Assert.DoesNotContain("404", minimal.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain(" 404 ", minimal.Text, StringComparison.Ordinal);
         Assert.Equal("return=minimal", minimal.Headers["Preference-Applied"]);
     }
 }
