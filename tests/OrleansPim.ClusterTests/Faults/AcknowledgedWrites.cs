@@ -28,6 +28,7 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
     private readonly ConcurrentQueue<(string Uid, int Version, long At)> _history = new();
     private readonly Dictionary<string, string?> _tags = [];
     private int _count;
+    private int _reads;
 
     /// <summary>Is told of every answer how long it took, and what it was; <see langword="null"/> if the connection broke.</summary>
     public Action<TimeSpan, HttpStatusCode?>? Answered { get; init; }
@@ -40,6 +41,9 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
 
     /// <summary>How many writes were acknowledged so far.</summary>
     public int Count => Volatile.Read(ref _count);
+
+    /// <summary>How many of the phone's reads were answered and checked so far.</summary>
+    public int Reads => Volatile.Read(ref _reads);
 
     /// <summary>Writes until told to stop; broken connections and refusals are what is being tested.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -89,6 +93,7 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
             try
             {
                 AssertFresh(contact.Uid, await client.ReadAsync("contacts", contact.Uid + ".vcf"), begun);
+                Interlocked.Increment(ref _reads);
             }
             catch (Exception failure) when (failure is HttpRequestException or SocketException)
             {

@@ -7,10 +7,17 @@ namespace OrleansPim.ClusterTests.Faults;
 [Trait("Category", "Fault")]
 [Trait("Category", "Slow")]
 [Trait("Category", "Heavy")]
-public sealed class AzuriteSiloLossTests(AzuriteCluster cluster)
+public sealed class AzuriteSiloLossTests(AzuriteCluster cluster) : IDisposable
 {
     private const int Subscribers = 9;
     private const int Warm = 60;
+
+    /// <summary>After a failure, prints the cluster's logs.</summary>
+    public void Dispose()
+    {
+        if (TestContext.Current.TestState?.Result == TestResult.Failed)
+            TestContext.Current.TestOutputHelper?.WriteLine(cluster.Processes.ToString());
+    }
 
     [Fact]
     public async Task Others_take_over_from_a_killed_silo_and_phones_see_their_own_writes()

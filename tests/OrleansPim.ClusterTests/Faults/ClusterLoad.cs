@@ -78,14 +78,12 @@ internal sealed class ClusterLoad : IAsyncDisposable
     public Task EachAcknowledgesAsync(ClusterProcesses cluster) => EachAcknowledgesAsync(cluster.ToString);
 
     /// <inheritdoc cref="EachAcknowledgesAsync(ClusterProcesses)"/>
-    public Task EachAcknowledgesAsync(Func<string> explain)
-    {
-        var before = _writers.Select(writer => writer.Count).ToList();
+    public Task EachAcknowledgesAsync(Func<string> explain) =>
+        EachAdvancesAsync("one more write of each phone is acknowledged", writer => writer.Count, explain);
 
-        // The one that was on its way when this began may have been acknowledged before it.
-        return Eventually.HoldsAsync("one more write of each phone is acknowledged",
-            () => Task.FromResult(_writers.Zip(before).All(writer => writer.First.Count >= writer.Second + 2)), explain);
-    }
+    /// <summary>Waits until each phone's next read is answered and checked. Failed reads are ignored, so they prove nothing.</summary>
+    public Task EachReadsAsync(ClusterProcesses cluster) =>
+        EachAdvancesAsync("one more read of each phone is answered", writer => writer.Reads, cluster.ToString);
 
     /// <summary>Goes on for a while.</summary>
     public static Task ForAsync(TimeSpan duration) => Task.Delay(duration, TestContext.Current.CancellationToken);
@@ -156,5 +154,15 @@ internal sealed class ClusterLoad : IAsyncDisposable
         {
             _stop.Dispose();
         }
+    }
+
+    private Task EachAdvancesAsync(string what, Func<AcknowledgedWrites, int> count, Func<string> explain)
+    {
+        var before = _writers.Select(count).ToList();
+
+        // The request that was on its way when this began may have been answered before it.
+        bool AllAdvanced() => _writers.Zip(before).All(writer => count(writer.First) >= writer.Second + 2);
+
+        return Eventually.HoldsAsync(what, () => Task.FromResult(AllAdvanced()), explain);
     }
 }

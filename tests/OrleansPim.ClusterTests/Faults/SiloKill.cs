@@ -22,6 +22,7 @@ internal static class SiloKill
         var fault = Stopwatch.GetTimestamp();
         await victim.KillAsync();
         await Task.WhenAll(load.EachAcknowledgesAsync(cluster.Processes), ClusterLoad.ForAsync(watch));
+        await load.EachReadsAsync(cluster.Processes);
         await load.AcknowledgesAsync(WritesAfterKill, cluster.Processes);
 
         return await load.StopAsync(fault, "kill -9 of a silo");
