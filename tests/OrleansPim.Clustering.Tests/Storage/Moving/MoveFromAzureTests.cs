@@ -100,7 +100,12 @@ public sealed class MoveFromAzureTests : IAsyncDisposable
     private async Task CountAsync(IHost host, int grain, CancellationToken done)
     {
         while (!done.IsCancellationRequested)
+        {
             await CountAsync(host, grain);
+
+            // Regions in memory never wait. The counts would stay in the thread pool's local queues, and starve Azure's responses in the global one.
+            await Task.Yield();
+        }
     }
 
     private async Task CountAsync(IHost host, int grain)
