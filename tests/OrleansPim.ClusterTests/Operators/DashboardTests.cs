@@ -39,14 +39,17 @@ public sealed class DashboardTests
             var refused = await phone.TryPutContactAsync("refused.vcf", Contact("refused"));
             Assert.Equal(503, (int?)refused?.Status);
             await FiresAsync(prometheus, "PimBelowQuorum");
+            await row.AwaitAsync("the first row shows data at risk", lines => lines.Contains("risk: Yes"));
         }
+
+        // Otherwise the next reading would depend on whether the refused write was repaired in time.
+        await row.AwaitAsync("no data is at risk any more", lines => lines.Contains("risk: No"));
 
         Directory.Delete(node.RegionFolder("gamma"), recursive: true);
         await FiresAsync(prometheus, "PimRegionQuarantined");
         Assert.DoesNotContain("PimIntegrityViolation", await prometheus.FiringAsync());
-        await row.AwaitAsync(
-            "the first row names the region",
-            lines => lines.Contains("risk: Yes") && lines.Contains("do: region-quarantined PimRegionQuarantined") && !lines.Contains("region: gamma healthy"));
+        string[] regionLost = ["risk: Less redundancy", "do: region-quarantined PimRegionQuarantined", "region: gamma missing PimRegionUnavailable"];
+        await row.AwaitAsync("the first row names the region", lines => regionLost.All(lines.Contains));
 
         await node.KillAsync();
         await row.AwaitAsync("the first row shows the dead node", lines => lines.Contains("do: process-down PimProcessDown"));
