@@ -31,6 +31,7 @@ public sealed class ThunderbirdTests(SharedNode shared)
         await thunderbird.DoAsync("renameContact", "Ann Example", "Ann Married");
         await Eventually.HoldsAsync("the other device has what Thunderbird wrote", async () => (await other.NamesAsync("contacts")).Count == 2
             && (await other.ReadAsync("contacts", "a.vcf"))!.Contains("FN:Ann Married", StringComparison.Ordinal));
+        await Eventually.HoldsAsync("Thunderbird has finished its upload", async () => await thunderbird.DoAsync("contactsWithoutAddress") is []);
         await thunderbird.DoAsync("deleteContact", "Ben Müller");
         await Eventually.HoldsAsync("the other device lacks what Thunderbird deleted", async () => (await other.NamesAsync("contacts")).Count == 1);
 

@@ -41,6 +41,12 @@ const steps = {
     return window.pimBook.childCards.map(card => card.displayName).sort();
   },
 
+  // A new card gets its address some time after its upload. Until then, Thunderbird deletes it without telling the server.
+  async contactsWithoutAddress() {
+    const cards = window.pimBook.childCards.filter(card => !card.getProperty("_href", ""));
+    return cards.map(card => card.displayName);
+  },
+
   async addContact(text) {
     window.pimBook.addCard(VCardUtils.vCardToAbCard(text));
   },
