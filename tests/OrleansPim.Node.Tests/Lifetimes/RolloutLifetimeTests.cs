@@ -28,26 +28,31 @@ public sealed class RolloutLifetimeTests(ITestOutputHelper output)
 
         // The gateways report in real time, so after skipped time they seem silent until their next report. This makes that case certain.
         life.Service.Clock.Skip(TimeSpan.FromMinutes(1));
-        var report = await AwaitVerdictAsync(life.Service.Services.GetRequiredService<RolloutControl>());
-        output.WriteLine($"{report.Evidence}");
-        Assert.True(report.State == RolloutState.Running, report.Describe());
-    }
-
-    /// <summary>Waits until the rollout has stopped, or has all its evidence and no problem.</summary>
-    private static async Task<RolloutReport> AwaitVerdictAsync(RolloutControl control)
-    {
+        var control = life.Service.Services.GetRequiredService<RolloutControl>();
         var stop = TestContext.Current.CancellationToken;
         var report = await control.ReportAsync(stop);
-        await Eventually.HoldsAsync("the rollout may advance", HasVerdictAsync, Explain);
-        return report;
+        await Eventually.HoldsAsync("the gateways report again", HaveGatewaysReportedAsync, Explain);
 
-        async Task<bool> HasVerdictAsync()
+        output.WriteLine($"{report.Evidence}");
+        Assert.True(report is { State: RolloutState.Running, Problems: [], MissingEvidence: [] }, Explain());
+
+        async Task<bool> HaveGatewaysReportedAsync()
         {
             report = await control.ReportAsync(stop);
-            var mayAdvance = report is { Problems: [], MissingEvidence: [], Evidence.GatewayRequests: not null };
-            return mayAdvance || report.State != RolloutState.Running;
+            return !LacksOnlyGatewayReports(report);
         }
 
-        string Explain() => string.Join('\n', [.. report.Problems, .. report.MissingEvidence, $"{report.Evidence}"]);
+        string Explain() => string.Join('\n', [report.Describe(), .. report.Problems, .. report.MissingEvidence]);
     }
+
+    private static bool LacksOnlyGatewayReports(RolloutReport report)
+    {
+        var isOtherwiseGood = report is { State: RolloutState.Running, MissingEvidence: [] } && report.Problems.All(IsAboutSilentGateway);
+        var isGatewaySilent = report.Problems.Count > 0 || report.Evidence?.GatewayRequests is null;
+        return isOtherwiseGood && isGatewaySilent;
+    }
+
+    private static bool IsAboutSilentGateway(string problem) =>
+        problem.StartsWith("No gateway of the old version reports", StringComparison.Ordinal)
+        || problem.StartsWith("Too few old gateways run", StringComparison.Ordinal);
 }
