@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client.Administration;
+using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Rollouts;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Lifetimes.Scripts;
@@ -36,6 +37,10 @@ public sealed class RolloutLifetimeTests(ITestOutputHelper output)
         output.WriteLine($"{report.Evidence}");
         Assert.True(report is { State: RolloutState.Running, Problems: [], MissingEvidence: [] }, Explain());
 
+        // The report has no problem while the heartbeats of both gateways are stale.
+        var processes = life.Service.Services.GetRequiredService<KnownProcesses>();
+        await Eventually.HoldsAsync("both gateways send heartbeats", () => processes.All.Count(IsRunningGateway) == 2);
+
         async Task<bool> HaveGatewaysReportedAsync()
         {
             report = await control.ReportAsync(stop);
@@ -51,6 +56,9 @@ public sealed class RolloutLifetimeTests(ITestOutputHelper output)
         var isGatewaySilent = report.Problems.Count > 0 || report.Evidence?.GatewayRequests is null;
         return isOtherwiseGood && isGatewaySilent;
     }
+
+    private static bool IsRunningGateway(ProcessSighting seen) =>
+        seen is { Process.Role: "gateway", HasEnded: false } && seen.Silence <= 3 * ProcessListGrain.HeartbeatInterval;
 
     private static bool IsAboutSilentGateway(string problem) =>
         problem.StartsWith("No gateway of the old version reports", StringComparison.Ordinal)
