@@ -9,6 +9,11 @@ namespace OrleansPim.Grains.Verification;
 /// <remarks>Thread-safe, since runs share no state. It reads the stores directly and calls no grain.</remarks>
 internal sealed class SubscriberVerification(LedgerSettings settings)
 {
+    private TimeSpan LateWriteTimeout { get; init; }
+
+    /// <summary>Creates a verification that waits for the writes that are still on their way to a region, instead of reporting them as problems.</summary>
+    public static SubscriberVerification ForLiveLedgers(LedgerSettings settings) => new(settings) { LateWriteTimeout = settings.Options.BlobTimeout };
+
     /// <summary>Creates a function that searches for all blobs that a subscriber's ledger references, and reports the lost ones.</summary>
     public static Func<LedgerId, CancellationToken, Task<LedgerLoss>> NewSearch(LedgerSettings settings) => new LedgerSearch<SubscriberState>(settings).FindAsync;
 
@@ -18,7 +23,7 @@ internal sealed class SubscriberVerification(LedgerSettings settings)
     {
         var isRestoring = settings.Regions.Restore is not null;
         var findings = new VerificationFindings();
-        var replicas = new ReplicaVerification(settings, findings);
+        var replicas = new ReplicaVerification(settings, findings) { LateWriteTimeout = LateWriteTimeout };
         var ledger = new LedgerVerification<SubscriberState>(new LedgerId(id.Value), findings, replicas);
         var state = await ledger.RunAsync(cancellationToken);
         if (state is null && !ledger.Exists && findings.ProblemCount == 0)

@@ -13,12 +13,18 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
     /// <summary>After this many consecutive unanswered reads, a region is skipped for the remaining blobs.</summary>
     private const int MaximumUnanswered = 3;
 
+    private static readonly TimeSpan RereadInterval = TimeSpan.FromMilliseconds(250);
+
     private readonly ReplicaClock _clock = new(settings.Time, settings.RegisterOptions.ReplicaTimeout);
     private readonly HashSet<BlobKey> _seen = [];
     private readonly Dictionary<RegionName, int> _unanswered = [];
+    private TimeSpan _waited;
 
     /// <summary>Whether only the contents matter: a blob is read until one copy matches its hash, and a register's replicas are not compared.</summary>
     public bool ReadsOneCopy { get; init; }
+
+    /// <summary>How long the whole verification waits for missing and older replicas. A write ends at a quorum, and reaches the other regions later.</summary>
+    public TimeSpan LateWriteTimeout { get; init; }
 
     /// <summary>The immutable blobs that were requested so far.</summary>
     public IReadOnlySet<BlobKey> Named => _seen;
@@ -36,8 +42,11 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
             ? await ReadUntilIntactAsync(key, hash, cancellationToken)
             : await Task.WhenAll(settings.Regions.Regions.Select(region => ReadOneAsync(region, key, hash, cancellationToken)));
         ReadOnlyMemory<byte>? good = null;
-        foreach (var (region, finding, content) in replicas)
+        foreach (var replica in replicas)
         {
+            var (region, finding, content) = replica;
+            while (await TryWaitForLateWriteAsync(finding, cancellationToken))
+                (_, finding, content) = await ReadOneAsync(region, key, hash, cancellationToken);
             Note(kind, region, key, finding);
             _unanswered[region.Name] = finding == ReplicaFinding.Unavailable ? _unanswered.GetValueOrDefault(region.Name) + 1 : 0;
             good ??= content;
@@ -76,8 +85,12 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
             var answer = await ReplicaReader.ReadAsync(region, name, settings.Regions.ConfigurationId, _clock, cancellationToken);
 
             // If the register was never written, an absent record is not a fault.
-            if (!isNothing || answer.Kind is not (AnswerKind.Absent or AnswerKind.Blank))
-                Note(kind, region, name.Key, Judge(answer, chosen));
+            var isAbsent = answer.Kind is AnswerKind.Absent or AnswerKind.Blank;
+            if (isNothing && isAbsent)
+                continue;
+            while (await TryWaitForLateWriteAsync(Judge(answer, chosen), cancellationToken))
+                answer = await ReplicaReader.ReadAsync(region, name, settings.Regions.ConfigurationId, _clock, cancellationToken);
+            Note(kind, region, name.Key, Judge(answer, chosen));
         }
 
         return chosen;
@@ -91,6 +104,17 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
         AnswerKind.Damaged or AnswerKind.Foreign => ReplicaFinding.Damaged,
         _ => answer.IsUnreadable ? ReplicaFinding.Damaged : ReplicaFinding.Unavailable,
     };
+
+    /// <returns>Whether it has waited, so that the replica must be read again.</returns>
+    private async Task<bool> TryWaitForLateWriteAsync(ReplicaFinding finding, CancellationToken cancellationToken)
+    {
+        var mayBeLate = finding is ReplicaFinding.Missing or ReplicaFinding.Behind;
+        if (!mayBeLate || _waited >= LateWriteTimeout)
+            return false;
+        _waited += RereadInterval;
+        await Task.Delay(RereadInterval, settings.Time, cancellationToken);
+        return true;
+    }
 
     private void Note(string kind, Region region, BlobKey key, ReplicaFinding finding)
     {

@@ -40,7 +40,7 @@ internal static class SubscriberServiceCollectionExtensions
         // A gateway holds no ledgers.
         if (!role.HoldsLedgers())
             return;
-        services.AddSingleton(node => new SubscriberVerification(node.GetRequiredService<LedgerSettings>()));
+        services.AddSingleton(node => SubscriberVerification.ForLiveLedgers(node.GetRequiredService<LedgerSettings>()));
         services.AddSingleton<EmailDirectory>();
         services.AddSingleton<NameDirectory>().AddSingleton<NameRebuild>();
         services.AddSingleton<WriterPauses>();

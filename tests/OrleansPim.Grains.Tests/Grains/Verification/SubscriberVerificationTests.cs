@@ -48,6 +48,53 @@ public sealed class SubscriberVerificationTests
     });
 
     [Theory, MemberData(nameof(AllPrefixes))]
+    public Task Replica_that_arrives_during_the_verification_is_intact(string prefix) => GrainScheduler.RunAsync(async () =>
+    {
+        var world = await NewWorldAsync();
+        var complete = world.Cluster.Stores[1].TakeSnapshot();
+        world.Cluster.Delete(1, FirstUnder(world, prefix).Value);
+
+        var findings = await VerifyWhileWritesArriveAsync(world, () => world.Cluster.Stores[1].Restore(complete));
+
+        Assert.Empty(findings.Problems);
+    });
+
+    [Theory, InlineData(true), InlineData(false)]
+    public Task Older_head_is_reported_only_if_the_last_commit_does_not_arrive(bool arrives) => GrainScheduler.RunAsync(async () =>
+    {
+        var world = await NewWorldAsync(keepsUnnamed: true);
+        var (store, key) = (world.Cluster.Stores[2], FirstUnder(world, "heads/"));
+        var older = store.Peek(key)!.Value.Content.ToArray();
+        await world.ChangeAsync(StateWorld.NewContact("last"));
+        await world.Cluster.DriveAsync(world.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
+        var complete = store.TakeSnapshot();
+        store.Damage(key, _ => older);
+        var behind = store.TakeSnapshot();
+
+        var findings = await VerifyWhileWritesArriveAsync(world, () => store.Restore(arrives ? complete : behind));
+
+        string[] expected = arrives ? [] : [$"{key} is behind in region r2."];
+        Assert.Equal(expected, findings.Problems);
+    });
+
+    [Fact]
+    public Task Many_missing_replicas_share_one_wait() => GrainScheduler.RunAsync(async () =>
+    {
+        var world = await NewWorldAsync();
+        var keys = Prefixes.Select(prefix => FirstUnder(world, prefix)).ToList();
+        world.Cluster.Faults[1].DropsWrites = true;
+        foreach (var key in keys)
+            world.Cluster.Delete(1, key.Value);
+        var begun = world.Cluster.Time.GetUtcNow();
+
+        var findings = await VerifyWhileWritesArriveAsync(world, () => { });
+
+        Assert.Equal(keys.Count, findings.ProblemCount);
+        var timeout = world.Ledger.Settings.Options.BlobTimeout;
+        Assert.InRange(world.Cluster.Time.GetUtcNow() - begun, timeout, 1.5 * timeout);
+    });
+
+    [Theory, MemberData(nameof(AllPrefixes))]
     public Task Damaged_replica_is_told_with_its_region(string prefix) => GrainScheduler.RunAsync(async () =>
     {
         var world = await NewWorldAsync();
@@ -250,6 +297,14 @@ public sealed class SubscriberVerificationTests
 
     private static Task<VerificationFindings> VerifyAsync(SubscriberWorld world) =>
         new SubscriberVerification(world.Ledger.Settings).RunAsync(SubscriberId.Parse("ann"), Stop);
+
+    private static async Task<VerificationFindings> VerifyWhileWritesArriveAsync(SubscriberWorld world, Action arrive)
+    {
+        var verification = SubscriberVerification.ForLiveLedgers(world.Ledger.Settings).RunAsync(SubscriberId.Parse("ann"), Stop);
+        await world.Cluster.DriveAsync(Task.Delay(TimeSpan.FromSeconds(1), world.Cluster.Time));
+        arrive();
+        return await world.Cluster.DriveAsync(verification);
+    }
 
     private static BlobKey FirstUnder(SubscriberWorld world, string prefix) =>
         world.Cluster.Stores[0].TakeSnapshot()!.Keys.First(key => key.Value.StartsWith(prefix, StringComparison.Ordinal));
