@@ -9,7 +9,8 @@ namespace OrleansPim.Grains.Verification;
 /// <remarks>Thread-safe, since runs share no state. It reads the stores directly and calls no grain.</remarks>
 internal sealed class SubscriberVerification(LedgerSettings settings)
 {
-    private TimeSpan LateWriteTimeout { get; init; }
+    /// <inheritdoc cref="ReplicaVerification.LateWriteTimeout"/>
+    public TimeSpan LateWriteTimeout { get; private init; }
 
     /// <summary>Creates a verification that waits for the writes that are still on their way to a region, instead of reporting them as problems.</summary>
     public static SubscriberVerification ForLiveLedgers(LedgerSettings settings) => new(settings) { LateWriteTimeout = settings.Options.BlobTimeout };

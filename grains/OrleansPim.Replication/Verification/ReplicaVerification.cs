@@ -45,8 +45,8 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
         foreach (var replica in replicas)
         {
             var (region, finding, content) = replica;
-            while (await TryWaitForLateWriteAsync(finding, cancellationToken))
-                (_, finding, content) = await ReadOneAsync(region, key, hash, cancellationToken);
+            while (MayWaitFor(finding))
+                (_, finding, content) = await RereadAsync(() => ReadOneAsync(region, key, hash, cancellationToken), cancellationToken);
             Note(kind, region, key, finding);
             _unanswered[region.Name] = finding == ReplicaFinding.Unavailable ? _unanswered.GetValueOrDefault(region.Name) + 1 : 0;
             good ??= content;
@@ -82,18 +82,21 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
             return chosen;
         foreach (var region in settings.Regions.Regions)
         {
-            var answer = await ReplicaReader.ReadAsync(region, name, settings.Regions.ConfigurationId, _clock, cancellationToken);
+            var answer = await ReadReplicaAsync(region);
 
             // If the register was never written, an absent record is not a fault.
             var isAbsent = answer.Kind is AnswerKind.Absent or AnswerKind.Blank;
             if (isNothing && isAbsent)
                 continue;
-            while (await TryWaitForLateWriteAsync(Judge(answer, chosen), cancellationToken))
-                answer = await ReplicaReader.ReadAsync(region, name, settings.Regions.ConfigurationId, _clock, cancellationToken);
+            while (MayWaitFor(Judge(answer, chosen)))
+                answer = await RereadAsync(() => ReadReplicaAsync(region), cancellationToken);
             Note(kind, region, name.Key, Judge(answer, chosen));
         }
 
         return chosen;
+
+        async Task<ReplicaAnswer> ReadReplicaAsync(Region region) =>
+            await ReplicaReader.ReadAsync(region, name, settings.Regions.ConfigurationId, _clock, cancellationToken);
     }
 
     // A record above the chosen version is intact: a writer may have committed since the chosen value was read.
@@ -105,15 +108,20 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
         _ => answer.IsUnreadable ? ReplicaFinding.Damaged : ReplicaFinding.Unavailable,
     };
 
-    /// <returns>Whether it has waited, so that the replica must be read again.</returns>
-    private async Task<bool> TryWaitForLateWriteAsync(ReplicaFinding finding, CancellationToken cancellationToken)
+    private bool MayWaitFor(ReplicaFinding finding)
     {
         var mayBeLate = finding is ReplicaFinding.Missing or ReplicaFinding.Behind;
-        if (!mayBeLate || _waited >= LateWriteTimeout)
-            return false;
-        _waited += RereadInterval;
+        return mayBeLate && _waited < LateWriteTimeout;
+    }
+
+    // The read counts toward the wait too, since a region that lags often answers slowly.
+    private async Task<T> RereadAsync<T>(Func<Task<T>> read, CancellationToken cancellationToken)
+    {
+        var begun = settings.Time.GetTimestamp();
         await Task.Delay(RereadInterval, settings.Time, cancellationToken);
-        return true;
+        var result = await read();
+        _waited += settings.Time.GetElapsedTime(begun);
+        return result;
     }
 
     private void Note(string kind, Region region, BlobKey key, ReplicaFinding finding)

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Grains.Verification;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;
@@ -19,6 +21,14 @@ public sealed class RepairCommandTests(RunningNode node)
         Assert.Contains("Subscriber verified is intact in every region. Consecutive history entries verified: 1.", table.Output, StringComparison.Ordinal);
         Assert.Matches(@"│[^│\n]*intact[^│\n]*│", table.Output);
         Assert.True(report.RootElement.GetProperty("sound").GetBoolean());
+    }
+
+    [Fact]
+    public void Verification_waits_five_seconds_for_late_writes()
+    {
+        var verification = node.Node.Services.GetRequiredService<SubscriberVerification>();
+
+        Assert.Equal(TimeSpan.FromSeconds(5), verification.LateWriteTimeout);
     }
 
     [Fact]

@@ -94,6 +94,32 @@ public sealed class SubscriberVerificationTests
         Assert.InRange(world.Cluster.Time.GetUtcNow() - begun, timeout, 1.5 * timeout);
     });
 
+    [Fact]
+    public Task Slow_rereads_count_toward_the_wait() => GrainScheduler.RunAsync(async () =>
+    {
+        var world = await NewWorldAsync();
+        var key = FirstUnder(world, "content/");
+        var latency = TimeSpan.FromSeconds(1);
+        var reads = 0;
+        world.Cluster.Delete(1, key.Value);
+        world.Cluster.Faults[1].FailsRead = SlowDownAfterFirstRead;
+
+        var findings = await VerifyWhileWritesArriveAsync(world, () => { });
+
+        Assert.Equal($"{key} is missing in region r1.", Assert.Single(findings.Problems));
+        var rereads = reads - 1;
+        Assert.InRange(rereads, 1, world.Ledger.Settings.Options.BlobTimeout / latency);
+
+        bool SlowDownAfterFirstRead(BlobKey read)
+        {
+            if (read != key)
+                return false;
+            reads++;
+            world.Cluster.Faults[1].Latency = latency;
+            return false;
+        }
+    });
+
     [Theory, MemberData(nameof(AllPrefixes))]
     public Task Damaged_replica_is_told_with_its_region(string prefix) => GrainScheduler.RunAsync(async () =>
     {
