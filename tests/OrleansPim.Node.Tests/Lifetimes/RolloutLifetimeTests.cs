@@ -38,8 +38,14 @@ public sealed class RolloutLifetimeTests(ITestOutputHelper output)
         Assert.True(report is { State: RolloutState.Running, Problems: [], MissingEvidence: [] }, Explain());
 
         // The report has no problem while the heartbeats of both gateways are stale.
-        var processes = life.Service.Services.GetRequiredService<KnownProcesses>();
-        await Eventually.HoldsAsync("both gateways send heartbeats", () => processes.All.Count(IsRunningGateway) == 2);
+        var list = life.Service.Services.GetRequiredService<IGrainFactory>().GetGrain<IProcessListGrain>(0);
+        await Eventually.HoldsAsync("both gateways send heartbeats", AreBothGatewaysRunningAsync);
+
+        async Task<bool> AreBothGatewaysRunningAsync()
+        {
+            var processes = await list.GetAsync(stop);
+            return processes.Count(IsRunningGateway) == 2;
+        }
 
         async Task<bool> HaveGatewaysReportedAsync()
         {
