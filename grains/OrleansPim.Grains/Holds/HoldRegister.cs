@@ -64,6 +64,14 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
     /// <summary>The subscribers that have a stored hold, as of the last copy.</summary>
     public IEnumerable<string> HeldSubscribers => _copy?.Holds.Keys ?? Enumerable.Empty<string>();
 
+    /// <summary>Reads which subscribers have a stored hold, for a process that keeps no copy.</summary>
+    /// <exception cref="ReplicationException">The register cannot be read now.</exception>
+    public static async Task<IReadOnlySet<string>> ReadHeldAsync(LedgerSettings settings, CancellationToken cancellationToken)
+    {
+        var record = await ReadAsync(settings, cancellationToken);
+        return record.Holds.Select(hold => hold.Subscriber).ToHashSet(StringComparer.Ordinal);
+    }
+
     /// <summary>Counts the stored holds that this silo has not seen end. They include those that no silo has loaded since a restart.</summary>
     public int CountHolds()
     {
@@ -296,7 +304,9 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
         return !changed.Equals(record);
     }
 
-    private async Task<HoldRecord> ReadAsync(CancellationToken cancellationToken)
+    private Task<HoldRecord> ReadAsync(CancellationToken cancellationToken) => ReadAsync(settings, cancellationToken);
+
+    private static async Task<HoldRecord> ReadAsync(LedgerSettings settings, CancellationToken cancellationToken)
     {
         await using var register = settings.NewRegister(Name);
         return Parse(await register.ReadAsync(cancellationToken));

@@ -43,7 +43,7 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
     /// <summary>The ledgers that the vault may be ahead of.</summary>
     public Divergences Divergences { get; } = new();
 
-    /// <summary>Called after the first two phases, even if they fail. If it is set, new forks wait for the third phase.</summary>
+    /// <summary>Called after the first two phases, even if they fail. If it is set, a new fork waits for its next successful call.</summary>
     /// <remarks>A stored fork is no news to the next process, so its hold must be stored first.</remarks>
     public Func<CancellationToken, Task>? BeforeNewForks { get; set; }
 
@@ -213,8 +213,15 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
             if (failure is not null)
                 postponed.Add(ledger.Value, failure);
             else if (intake.IsCut)
-                _backlog.AddWaiting(ledger, _completeAt);
+                AddWaiting(ledger, intake);
         }
+    }
+
+    private void AddWaiting(LedgerId ledger, LedgerIntake intake)
+    {
+        _backlog.AddWaiting(ledger, _completeAt);
+        if (intake.HasDeferredFork)
+            _backlog.DeferFork(ledger);
     }
 
     // A stored fork is no longer evidence of a loss, so it waits for its hold. The other subscribers' backups do not.
@@ -233,13 +240,15 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
         }
 
         // A recovery holds everybody.
-        if (target.Regions.Regions.Recovery is not null)
-            return;
-        foreach (var ledger in _backlog.Ledgers)
+        var areAllHeld = target.Regions.Regions.Recovery is not null;
+        foreach (var ledger in _backlog.Ledgers.ToList())
         {
             var lacksHold = failure is not null && Divergences.HasMark(ledger);
-            if (lacksHold || Divergences.IsUnexamined(ledger))
+            var mayNeedHold = lacksHold || Divergences.IsUnexamined(ledger);
+            if (mayNeedHold && !areAllHeld)
                 postponed.TryAdd(ledger.Value, failure ?? "Its ledger has diverged, and could not be compared with the vault.");
+            else
+                _backlog.AllowFork(ledger);
         }
     }
 
@@ -283,8 +292,19 @@ internal sealed class LedgerBackups(TimeProvider time, BackupProgress progress)
 
         async ValueTask TakeAsync(LedgerId ledger, int chunks, CancellationToken stop)
         {
-            var intake = new LedgerIntake(target.Regions, target.Tips.Of(ledger), target.Sink) { IsTimeUp = isTimeUp, MaximumChunks = chunks };
+            var intake = new LedgerIntake(target.Regions, target.Tips.Of(ledger), target.Sink)
+            {
+                IsTimeUp = isTimeUp,
+                MaximumChunks = chunks,
+                DefersNewFork = BeforeNewForks is not null && !_backlog.MayFork(ledger),
+            };
             var failure = await TryTakeAsync(intake, ledger, _backlog.NeedsCheck(ledger), stop);
+            if (intake.HasDeferredFork)
+            {
+                AddWaiting(ledger, intake);
+                failure ??= "Its ledger has just diverged from the vault. The next backup stores the fork.";
+            }
+
             if (failure is not null)
                 postponed.Add(ledger.Value, failure);
             if (failure is null && !intake.IsCut)

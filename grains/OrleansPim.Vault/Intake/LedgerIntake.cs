@@ -45,6 +45,9 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     /// <summary>Whether the intake stopped early, because of one of these limits.</summary>
     public bool IsCut { get; private set; }
 
+    /// <summary>Whether the intake stopped because of <see cref="DefersNewFork"/>.</summary>
+    public bool HasDeferredFork { get; private set; }
+
     /// <summary>Whether a chunk was left out because it is pending.</summary>
     public bool HasPendingContent { get; private set; }
 
@@ -331,6 +334,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         if (HasDiverged && DefersNewFork)
         {
             IsCut = true;
+            HasDeferredFork = true;
             return;
         }
 

@@ -31,6 +31,18 @@ internal sealed class PhotoBacklog
 
     public bool NeedsCheck(LedgerId ledger) => _items[ledger].NeedsCheck;
 
+    /// <summary>Notes that a ledger has newly diverged, so that its fork must wait for its hold.</summary>
+    public void DeferFork(LedgerId ledger) => _items[ledger] = _items[ledger] with { Fork = ForkStage.Deferred };
+
+    /// <summary>Lets a ledger's deferred fork be stored. It has no effect on a ledger without one.</summary>
+    public void AllowFork(LedgerId ledger)
+    {
+        if (_items[ledger] is { Fork: ForkStage.Deferred } item)
+            _items[ledger] = item with { Fork = ForkStage.Allowed };
+    }
+
+    public bool MayFork(LedgerId ledger) => _items[ledger].Fork == ForkStage.Allowed;
+
     /// <summary>Sends a ledger whose turn ended early to the end of the queue for further turns.</summary>
     public void Requeue(LedgerId ledger) => _items[ledger] = _items[ledger] with { HadTurn = true, Place = ++_lastPlace };
 
@@ -74,6 +86,13 @@ internal sealed class PhotoBacklog
     private Item FindOrCreate(LedgerId ledger, DateTimeOffset? completeAt) =>
         _items.TryGetValue(ledger, out var item) ? item : new Item(completeAt, ++_lastPlace);
 
+    private enum ForkStage
+    {
+        None,
+        Deferred,
+        Allowed,
+    }
+
     private readonly record struct Item(DateTimeOffset? CompleteAt, long Place)
     {
         public bool IsWaiting { get; init; }
@@ -81,5 +100,7 @@ internal sealed class PhotoBacklog
         public bool NeedsCheck { get; init; }
 
         public bool HadTurn { get; init; }
+
+        public ForkStage Fork { get; init; }
     }
 }

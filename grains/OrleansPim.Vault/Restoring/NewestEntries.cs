@@ -27,23 +27,20 @@ internal sealed class NewestEntries(LedgerSettings regions, IVaultStore store)
     /// <summary>The factor by which each listing reaches further back than the one before.</summary>
     private const int ListingGrowth = 8;
 
-    /// <summary>Finds the subscribers whose ledgers lack one of the newest entries.</summary>
+    /// <summary>Finds the subscribers whose ledgers lack one of the newest entries. Each is evidence, even if a later one cannot be read.</summary>
     /// <param name="since">The packs up to this time are known to have been compared.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="ReplicationException">The regions cannot be read now.</exception>
     /// <exception cref="VaultUnavailableException">The vault cannot be read.</exception>
     /// <exception cref="VaultRefusedException">This version cannot read the vault.</exception>
-    public async Task<IReadOnlyList<LedgerId>> FindLackingAsync(DateTimeOffset since, CancellationToken cancellationToken)
+    public async IAsyncEnumerable<LedgerId> FindLackingAsync(DateTimeOffset since, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var lacking = new List<LedgerId>();
         foreach (var piece in await ReadPiecesAsync(since, cancellationToken))
         {
             var ledger = new LedgerId(piece.Subscriber);
             if (await LacksAsync(ledger, new EntryChain(piece.Last, piece.LastHash!.Value), cancellationToken))
-                lacking.Add(ledger);
+                yield return ledger;
         }
-
-        return lacking;
     }
 
     /// <summary>Finds the marks that these ledgers fail. A fork that a backup has stored is no news, and is left out.</summary>

@@ -10,12 +10,16 @@ namespace OrleansPim.Silo.Vault;
 internal sealed class ComparedPacks(NodeOptions options)
 {
     private const string Unfinished = "unfinished";
+    private const string Behind = "behind";
 
     private readonly string _path = NodeFiles.ComparedPacks(options);
     private DateTimeOffset? _recorded;
 
     /// <summary>Whether a start has begun to continue the ledgers from the vault, and has not finished.</summary>
     public bool IsUnfinished => ReadText() == Unfinished;
+
+    /// <summary>Whether a start has seen that the regions lack entries of the vault, and no later start has settled that.</summary>
+    public bool IsBehind => ReadText() is Behind or Unfinished;
 
     /// <summary>The time of the newest pack that the node has seen; <see langword="null"/> if it is unknown.</summary>
     public DateTimeOffset? Read() => PackName.TryParseTime(ReadText(), out var time) ? time : null;
@@ -26,6 +30,13 @@ internal sealed class ComparedPacks(NodeOptions options)
         if (time != _recorded)
             Write(PackName.TextOf(time));
         _recorded = time;
+    }
+
+    /// <summary>Sets <see cref="IsBehind"/>.</summary>
+    public void RecordBehind()
+    {
+        if (!IsBehind)
+            Write(Behind);
     }
 
     /// <summary>Sets <see cref="IsUnfinished"/>.</summary>

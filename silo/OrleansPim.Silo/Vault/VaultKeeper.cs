@@ -50,6 +50,7 @@ internal sealed partial class VaultKeeper(
     private readonly KeyObserver _keys = new(node);
     private readonly SeenVault _seen = new(node.Node);
     private readonly ComparedPacks _compared = new(node.Node);
+    private readonly SiloHolds _siloHolds = new(settings);
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _limit = new();
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
@@ -426,6 +427,12 @@ internal sealed partial class VaultKeeper(
         return Holds?.PlaceAsync(marks, cancellationToken) ?? Task.CompletedTask;
     }
 
+    private Task HoldThroughSilosAsync(IReadOnlyList<VaultMark> marks, CancellationToken cancellationToken)
+    {
+        _marks = marks;
+        return _siloHolds.RequireAsync(marks, cancellationToken);
+    }
+
     private void RecordCompared(VaultWriter writer)
     {
         // During a recovery no ledger is compared, and the next start may have to finish its catch-up.
@@ -454,7 +461,7 @@ internal sealed partial class VaultKeeper(
             ReadsPhotosInTurns = Options is { IsFolder: false, VerificationInterval: null } && !node.Replication.AlwaysVerifyPhotos,
         };
         vault.Writer.StartedAt = _startedAt;
-        vault.Writer.HoldWith(HoldAsync);
+        vault.Writer.HoldWith(Holds is null ? HoldThroughSilosAsync : HoldAsync);
         vault.Writer.RestoreTestReadsPerDay = node.Vault.RestoreTestReadsPerDayOrDefault;
         vault.Writer.KeyHistory = new(() => _keys.Read(supervisor.Configuration!, settings.Regions.Seals.KeyIds));
         vault.Writer.Rehearsals.OnUnusableRun = merging.Reject;

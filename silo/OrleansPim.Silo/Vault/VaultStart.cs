@@ -68,7 +68,7 @@ internal sealed partial class VaultStart(
         var hasEvidence = false;
         try
         {
-            hasEvidence = _compared.IsUnfinished;
+            hasEvidence = _compared.IsBehind;
             var identity = await VaultIdentity.ReadAsync(store, cancellationToken);
             var isOwn = identity is not null && identity.Deployment == supervisor.Configuration?.Deployment;
             if (!isOwn && hasEvidence)
@@ -76,16 +76,38 @@ internal sealed partial class VaultStart(
             if (!isOwn)
                 return [];
             var newest = new NewestEntries(regions, store);
-            var lacking = await newest.FindLackingAsync(_compared.Read() ?? DateTimeOffset.UnixEpoch, cancellationToken);
-            hasEvidence |= lacking.Count > 0;
+            var lacking = new List<LedgerId>();
+            await foreach (var ledger in newest.FindLackingAsync(_compared.Read() ?? DateTimeOffset.UnixEpoch, cancellationToken))
+            {
+                hasEvidence = true;
+                lacking.Add(ledger);
+            }
+
             return await newest.FindMarksAsync(lacking, cancellationToken);
         }
         catch (Exception exception) when (exception is TimeoutException || IsExpected(exception))
         {
             if (hasEvidence)
+            {
+                TryRecordBehind();
                 throw Refuse(exception.Message, exception);
+            }
+
             LogNotCompared(exception.Message);
             return [];
+        }
+    }
+
+    // The next start may not reach the vault at all, and would then serve the old copy.
+    private void TryRecordBehind()
+    {
+        try
+        {
+            _compared.RecordBehind();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogNotRecorded(exception.Message);
         }
     }
 
@@ -155,4 +177,7 @@ internal sealed partial class VaultStart(
 
     [LoggerMessage(5352, LogLevel.Error, "The audit log was not continued from the vault. Fix the cause, and run `pim vault repair --audit-log`. {Reason}")]
     private partial void LogAuditLogNotRepaired(string reason);
+
+    [LoggerMessage(5354, LogLevel.Error, "The data folder could not record that it is an old copy. Start again only once the vault can be read. {Reason}")]
+    private partial void LogNotRecorded(string reason);
 }

@@ -111,6 +111,27 @@ public sealed class VaultEvidenceTests : IDisposable
     });
 
     [Fact]
+    public Task Hold_precedes_a_fork_that_begins_while_the_photos_are_backed_up() => GrainScheduler.RunAsync(async () =>
+    {
+        await Ann.World.ProvisionAsync();
+        var rollBack = await _forked.CopyRegionsAsync();
+        await Ann.ChangeAsync("eve");
+        await Ann.KeepAsync();
+        await Ann.PutPhotoAsync();
+        await using var writer = await VaultWriter.OpenAsync(Ann.World.Ledger.Settings, _vault.Store, VaultSample.Deployment, Stop);
+        writer.HoldWith(async (_, _) => rollBack());
+
+        var first = await _cluster.DriveAsync(writer.RunAsync(NoSecrets, Stop));
+
+        Assert.False((await _vault.ReadHistoryAsync()).IsDisputed);
+        Assert.Equal(["ann"], first.Postponed.Keys);
+        Assert.Single(await _cluster.DriveAsync(writer.FindMarksAsync(Stop)));
+        writer.HoldWith(async (marks, _) => Assert.Single(marks));
+        Assert.Empty((await _cluster.DriveAsync(writer.RunAsync(NoSecrets, Stop))).Postponed);
+        Assert.True((await _vault.ReadHistoryAsync()).IsDisputed);
+    });
+
+    [Fact]
     public Task Regions_that_were_restored_from_an_older_vault_fail_no_mark_of_the_newer_one() => GrainScheduler.RunAsync(async () =>
     {
         await _forked.DivergeAsync();
@@ -150,7 +171,7 @@ public sealed class VaultEvidenceTests : IDisposable
         var watched = new WatchedVault(_vault.Store);
 
         Assert.Single(await FindAtStartAsync(Ann));
-        Assert.Empty(await new NewestEntries(Ann.World.Ledger.Settings, watched).FindLackingAsync(newest, Stop));
+        Assert.Empty(await new NewestEntries(Ann.World.Ledger.Settings, watched).FindLackingAsync(newest, Stop).ToListAsync(Stop));
         Assert.Empty(watched.Reads);
     });
 
@@ -290,7 +311,7 @@ public sealed class VaultEvidenceTests : IDisposable
     private async Task<IReadOnlyList<VaultMark>> FindAtStartAsync(VaultedSubscriber node)
     {
         var newest = new NewestEntries(node.World.Ledger.Settings, _vault.Store);
-        var lacking = await node.World.Cluster.DriveAsync(newest.FindLackingAsync(DateTimeOffset.UnixEpoch, Stop));
+        var lacking = await node.World.Cluster.DriveAsync(newest.FindLackingAsync(DateTimeOffset.UnixEpoch, Stop).ToListAsync(Stop).AsTask());
         return await node.World.Cluster.DriveAsync(newest.FindMarksAsync(lacking, Stop));
     }
 

@@ -116,8 +116,9 @@ public sealed class RecoveryEvidenceTests : IAsyncDisposable
         var bob = await PutBackOldDataAsync();
         var compared = Path.Combine(_site.Data, "vault.compared");
 
-        // The vault fails after its footers have shown the loss, then during the catch-up, and then it is gone.
+        // The vault fails after its footers have shown the loss, and later during the catch-up. It is gone after each failure.
         await AssertStartRefusedAsync((name, reads) => name == "vault.json" && reads.Any(read => read.StartsWith(PackName.Folder, StringComparison.Ordinal)));
+        await AssertStartRefusedAsync((_, _) => true);
         await AssertStartRefusedAsync((_, _) => File.Exists(compared) && File.ReadAllText(compared).Trim() == "unfinished");
         await AssertStartRefusedAsync((_, _) => true);
         await _site.StartAsync();
@@ -152,12 +153,22 @@ public sealed class RecoveryEvidenceTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Silo_holds_the_subscribers_whom_the_vault_process_finds_behind()
+    public async Task Silo_holds_the_subscribers_whom_the_vault_process_finds_behind_even_if_that_restarts()
     {
         await PutBackOldDataAsync();
-        await using var vault = _site.Build(new(_site.Settings) { ["Pim__Role"] = "vault", ["Pim__Vault__Path"] = _site.Vault });
+        Dictionary<string, string> settings = new(_site.Settings) { ["Pim__Role"] = "vault", ["Pim__Vault__Path"] = _site.Vault };
+        await using (var former = _site.Build(settings))
+        {
+            await former.StartAsync(CancellationToken.None);
+            await former.Services.GetRequiredService<VaultKeeper>().RunAsync();
+            await former.StopAsync(CancellationToken.None);
+        }
+
+        await using var vault = _site.Build(settings);
         await vault.StartAsync(CancellationToken.None);
-        await vault.Services.GetRequiredService<VaultKeeper>().RunAsync();
+        var keeper = vault.Services.GetRequiredService<VaultKeeper>();
+        await keeper.RunAsync();
+        Assert.Equal(["ann", "cat"], keeper.Marks.Select(mark => mark.Subscriber).Order());
         _site.Settings["Pim__Role"] = "silo";
         _site.Settings["Pim__Vault__Url"] = vault.AdministrationAddress.GetLeftPart(UriPartial.Authority);
 
@@ -165,6 +176,7 @@ public sealed class RecoveryEvidenceTests : IAsyncDisposable
 
         await Eventually.HoldsAsync(
             "ann and cat are on hold", async () => (await _site.RunAsync("pim impact")).Output.Contains(" 2 on hold", StringComparison.Ordinal));
+        await Eventually.HoldsAsync("the fork is backed up", async () => (await keeper.RunAsync()) is { Error: null, Postponed.Count: 0 });
         await vault.StopAsync(CancellationToken.None);
     }
 
