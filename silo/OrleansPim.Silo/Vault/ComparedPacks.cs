@@ -33,10 +33,13 @@ internal sealed class ComparedPacks(NodeOptions options)
     }
 
     /// <summary>Sets <see cref="IsBehind"/>.</summary>
-    public void RecordBehind()
+    public void RecordBehind() => Write(Behind);
+
+    /// <summary>Undoes <see cref="RecordBehind"/>, because the lacking entries have proved harmless.</summary>
+    public void ClearBehind()
     {
-        if (!IsBehind)
-            Write(Behind);
+        if (ReadText() == Behind)
+            Write(string.Empty);
     }
 
     /// <summary>Sets <see cref="IsUnfinished"/>.</summary>

@@ -38,7 +38,11 @@ internal sealed partial class VaultStart(
         var isOldCopy = marks.Any(mark => !IsWitnessed(mark));
         var isInterrupted = regions.Regions.Recovery is not null && _compared.IsUnfinished;
         if (!isOldCopy && !isInterrupted)
+        {
+            TryRecord(_compared.ClearBehind);
             return;
+        }
+
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var watching = supervisor.RunAsync(done.Token);
         try
@@ -79,6 +83,9 @@ internal sealed partial class VaultStart(
             var lacking = new List<LedgerId>();
             await foreach (var ledger in newest.FindLackingAsync(_compared.Read() ?? DateTimeOffset.UnixEpoch, cancellationToken))
             {
+                // This start may fail or be killed, and the next one may not reach the vault.
+                if (!hasEvidence)
+                    TryRecord(_compared.RecordBehind);
                 hasEvidence = true;
                 lacking.Add(ledger);
             }
@@ -88,22 +95,17 @@ internal sealed partial class VaultStart(
         catch (Exception exception) when (exception is TimeoutException || IsExpected(exception))
         {
             if (hasEvidence)
-            {
-                TryRecordBehind();
                 throw Refuse(exception.Message, exception);
-            }
-
             LogNotCompared(exception.Message);
             return [];
         }
     }
 
-    // The next start may not reach the vault at all, and would then serve the old copy.
-    private void TryRecordBehind()
+    private void TryRecord(Action record)
     {
         try
         {
-            _compared.RecordBehind();
+            record();
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -178,6 +180,6 @@ internal sealed partial class VaultStart(
     [LoggerMessage(5352, LogLevel.Error, "The audit log was not continued from the vault. Fix the cause, and run `pim vault repair --audit-log`. {Reason}")]
     private partial void LogAuditLogNotRepaired(string reason);
 
-    [LoggerMessage(5354, LogLevel.Error, "The data folder could not record that it is an old copy. Start again only once the vault can be read. {Reason}")]
+    [LoggerMessage(5354, LogLevel.Warning, "The data folder could not record how it compares with the vault, so the next start needs the vault. {Reason}")]
     private partial void LogNotRecorded(string reason);
 }
