@@ -24,6 +24,32 @@ internal static partial class EmbeddedData
         return isBase64 ? start.Groups["type"].Value.ToUpperInvariant() : null;
     }
 
+    /// <summary>Whether "data" follows a colon, even across folds. If not, no value of the body is such a URI.</summary>
+    public static bool MayHaveUri(ReadOnlySpan<byte> body)
+    {
+        foreach (var range in body.Split((byte)':'))
+        {
+            if (StartsWithData(body[range]))
+                return true;
+        }
+
+        return false;
+    }
+
+    private static bool StartsWithData(ReadOnlySpan<byte> text)
+    {
+        const int LowerCase = 0x20;
+        foreach (var letter in "data"u8)
+        {
+            text = text.TrimStart(" \t\r\n"u8);
+            if (text.IsEmpty || (text[0] | LowerCase) != letter)
+                return false;
+            text = text[1..];
+        }
+
+        return true;
+    }
+
     [GeneratedRegex(@"^\s*data\\?:(?:[a-z]+/)?(?<type>[a-z0-9.+-]{0,32})", RegexOptions.IgnoreCase)]
     private static partial Regex Start();
 }

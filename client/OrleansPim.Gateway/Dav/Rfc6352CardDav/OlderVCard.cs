@@ -25,31 +25,41 @@ internal sealed class OlderVCard : IBodySelection
 
     public ReadOnlyMemory<byte>? Apply(ReadOnlyMemory<byte> body)
     {
-        // Most cards already have version 3.0 and are not groups, so they need no parsing.
-        if (VCardHeader.IsFirst(body.Span, "3.0"u8) && body.Span.IndexOf("KIND:"u8) < 0 && body.Span.IndexOf("kind:"u8) < 0)
+        // Most cards already have version 3.0, are not groups and have no data: URI, so they need no parsing.
+        var mayBeGroup = body.Span.IndexOf("KIND:"u8) >= 0 || body.Span.IndexOf("kind:"u8) >= 0;
+        if (VCardHeader.IsFirst(body.Span, "3.0"u8) && !mayBeGroup && !EmbeddedData.MayHaveUri(body.Span))
             return body;
         try
         {
             var card = VCard.Read(body);
-            return card.Version == "4.0" ? Write(card, body.Length) : WithPlainGroupName(card, body);
+            return card.Version == "4.0" ? Write(card, body.Length) : Mend(card, body);
         }
-        catch (ContentFormatException)
+        catch (Exception unreadable) when (unreadable is ContentFormatException or ItemTooLargeException)
         {
             return body;
         }
     }
 
-    /// <summary>Replaces a group's structured <c>N</c>, as stored by other programs and the portal up to 0.4.0, with the plain name.</summary>
-    private static ReadOnlyMemory<byte> WithPlainGroupName(VCard card, ReadOnlyMemory<byte> body)
+    /// <summary>
+    /// Rewrites what a card of version 3.0 has in a form that its clients do not read: a picture as a <c>data:</c> URI, and a group's structured <c>N</c>,
+    /// as stored by other programs and the portal up to 0.4.0.
+    /// </summary>
+    private ReadOnlyMemory<byte> Mend(VCard card, ReadOnlyMemory<byte> body)
     {
-        if (VCardMeaning.GroupNameOf(card.Lines) is not { } plain || card.Lines.FirstOrDefault(line => line.Name == "N") is not { } name
-            || LineText.PartsOf(name) is [_])
+        var edit = new BodyEdit(body, int.MaxValue);
+        var name = card.Lines.FirstOrDefault(line => line.Name == "N");
+        if (VCardMeaning.GroupNameOf(card.Lines) is { } plain && name is not null && LineText.PartsOf(name) is not [_])
+            edit.Replace(name, plain["N:".Length..]);
+        var lines = new OlderVCardLines(card.Lines, _keepsParameters);
+        foreach (var line in card.Lines)
         {
-            return body;
+            if (lines.FindData(line) is not var (header, start))
+                continue;
+            var output = new ArrayBufferWriter<byte>();
+            ContentLineWriter.WriteFolded(output, header, line.Bytes.Span[start..]);
+            edit.Replace(line, output.WrittenSpan.ToArray());
         }
 
-        var edit = new BodyEdit(body);
-        edit.Replace(name, plain["N:".Length..]);
         return edit.ToArray();
     }
 
@@ -150,7 +160,8 @@ internal sealed partial class OlderVCardLines(IReadOnlyList<ContentLine> lines, 
         if (line.Name is not ("PHOTO" or "LOGO" or "SOUND" or "KEY") || EmbeddedData.FindType(line) is not { } type)
             return null;
         var header = $"{VCardHeader.NameOf(line)}{ParametersOf(line, "ENCODING")};ENCODING=b";
-        return (type.Length == 0 ? $"{header}:" : $"{header};TYPE={type}:", line.Bytes.Length - EmbeddedData.TextOf(line).Length);
+        var isStated = type.Length == 0 || VCardHeader.TypesOf(line).Contains(type, StringComparer.OrdinalIgnoreCase);
+        return (isStated ? $"{header}:" : $"{header};TYPE={type}:", line.Bytes.Length - EmbeddedData.TextOf(line).Length);
     }
 
     private static bool IsAddress(ContentLine line) => line.Name is "PHOTO" or "LOGO" or "SOUND" or "KEY" && line.Value.Contains(':', StringComparison.Ordinal);

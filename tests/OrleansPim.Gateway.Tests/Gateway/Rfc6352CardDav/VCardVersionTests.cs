@@ -60,6 +60,13 @@ public sealed class VCardVersionTests
     public void Version_3_has_no_syntax_that_only_version_4_has(string newer, string older) =>
         Assert.Contains($"\r\n{older}\r\n", Apply(OlderVCard.Instance, Card("4.0", $"{newer}\r\n")), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("PHOTO;VALUE=uri:data:image/png;base64,AAAA", "PHOTO;ENCODING=b;TYPE=PNG:AAAA")]
+    [InlineData("PHOTO;ENCODING=b;TYPE=PNG:Da\r\n ta\\:image/png\\;base64\\,AAAA", "PHOTO;TYPE=PNG;ENCODING=b:AAAA")]
+    [InlineData("NOTE:data:image/png;base64,AAAA", "NOTE:data:image/png;base64,AAAA")]
+    public void Picture_that_version_3_has_as_a_data_URI_is_served_as_a_picture(string stored, string served) =>
+        Assert.Equal(Card("3.0", $"{served}\r\n"), Apply(OlderVCard.Instance, Card("3.0", $"{stored}\r\n")));
+
     [Fact]
     public void Contact_that_is_of_the_wanted_version_or_of_none_stays_byte_for_byte()
     {
