@@ -150,22 +150,28 @@ internal sealed class ContactImport(
     {
         if (await FindSameAsync(book, card.Uid, key, source.Length) is not var (there, body, own))
             return false;
+
+        // A card that an earlier import has merged is not merged again: if the contact lacks its fields now, the subscriber has removed them.
+        var wasMerged = batch.Log.StaysDeleted(keys[0]);
+        if (wasMerged)
+            References.Add(card.Uid, own.Uid);
         byte[]? merged;
+        byte[] kept, taken;
         try
         {
-            // A card that an earlier import has merged is not merged again: if the contact lacks its fields now, the subscriber has removed them.
-            merged = batch.Log.StaysDeleted(keys[0]) ? null : ContactMerge.Add(body, own, source, options.MaximumItemLength);
+            merged = wasMerged ? null : ContactMerge.Add(body, own, source, options.MaximumItemLength);
+            kept = merged ?? BodyReader.ToArray(body);
+            taken = differences.TakeAll(kept, source);
         }
-        catch (ItemTooLargeException)
+        catch (Exception tooLarge) when (!wasMerged && tooLarge is ItemTooLargeException or HttpRefusal)
         {
             // Both are kept, as two contacts.
             return false;
         }
 
-        References.Add(card.Uid, own.Uid);
-        var kept = merged ?? BodyReader.ToArray(body);
-        var taken = differences.TryTakeAll(path, kept, source);
-        var isTaken = taken is null ? false : differences.Offer(there, kept, taken);
+        if (!wasMerged)
+            References.Add(card.Uid, own.Uid);
+        var isTaken = differences.Offer(there, kept, taken);
         merged = isTaken == true ? taken : merged;
         if (merged is not null)
         {

@@ -81,11 +81,16 @@ internal static class ContactMerge
         return differing;
     }
 
-    /// <summary>Parses the other card in the version of the contact.</summary>
-    private static VCard Convert(VCard there, ReadOnlyMemory<byte> otherBody)
+    /// <summary>The other card in the version of the contact.</summary>
+    public static ReadOnlyMemory<byte> InVersionOf(VCard there, ReadOnlyMemory<byte> otherBody)
     {
         IBodySelection version = there.Version == "4.0" ? NewerVCard.Instance : OlderVCard.ForStoring;
-        var converted = version.Apply(otherBody)!.Value;
+        return version.Apply(otherBody)!.Value;
+    }
+
+    private static VCard Convert(VCard there, ReadOnlyMemory<byte> otherBody)
+    {
+        var converted = InVersionOf(there, otherBody);
         ItemTooLargeException.ThrowIfTooManyLines(converted.Span);
         return VCard.Read(converted);
     }

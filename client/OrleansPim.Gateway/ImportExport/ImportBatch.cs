@@ -48,7 +48,7 @@ internal sealed class ImportBatch(
     /// <param name="before">The body that the item replaces, for a preview.</param>
     /// <param name="keys">The keys to add to the import log once the item is stored.</param>
     /// <remarks>A change with IfMatch is the result of a merge, and replaces the stored item with that ETag.</remarks>
-    /// <exception cref="HttpRefusal">The item is locked, or exceeds the quota.</exception>
+    /// <exception cref="HttpRefusal">The item is locked, exceeds the quota, or does not fit into the existing contact.</exception>
     public async Task AddAsync(string path, PutItem put, IReadOnlyDictionary<string, string>? properties, byte[]? before = null, ulong[]? keys = null)
     {
         if (await TryCompareAsync(path, put, keys))
@@ -90,7 +90,7 @@ internal sealed class ImportBatch(
             return false;
         if (Holds(put.Collection, name))
             await FlushAsync();
-        if (await differences.CompareAsync(path, put, name) is not var (before, update))
+        if (await differences.CompareAsync(put, name) is not var (before, update))
             return false;
         if (update is null)
             tally.KeepDiffering(put.Component!, put.Body!);

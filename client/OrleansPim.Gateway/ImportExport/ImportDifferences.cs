@@ -44,7 +44,8 @@ internal sealed class ImportDifferences(ImportCall call, ImportTally tally, Rere
     /// <returns>
     /// <see langword="null"/> if the file adds nothing. Otherwise the stored body, and the change to it if the subscriber takes the difference.
     /// </returns>
-    public async Task<(byte[] Before, PutItem? Update)?> CompareAsync(string path, PutItem put, ItemName name)
+    /// <exception cref="HttpRefusal">413: the card and the contact do not fit together.</exception>
+    public async Task<(byte[] Before, PutItem? Update)?> CompareAsync(PutItem put, ItemName name)
     {
         var body = put.Body!;
         if (await call.Subscriber.GetItemAsync(put.Collection, name, call.Cancellation) is not { } there || !rereads.TryRead(there.Info, body.Length))
@@ -58,8 +59,7 @@ internal sealed class ImportDifferences(ImportCall call, ImportTally tally, Rere
             var isContact = put.Component == VCard.ComponentName;
             if (!isContact && EventVersion.IsOlder(body, before))
                 return null;
-            if ((isContact ? TryTakeAll(path, before, body) : body) is not { } after)
-                return (before, null);
+            var after = isContact ? TakeAll(before, body) : body;
             return Offer(there.Info, before, after) switch
             {
                 null => null,
@@ -75,8 +75,8 @@ internal sealed class ImportDifferences(ImportCall call, ImportTally tally, Rere
     }
 
     /// <summary>A contact with all values of another card of the same person.</summary>
-    /// <returns><see langword="null"/> if they do not fit together. The card is then reported as too large.</returns>
-    public byte[]? TryTakeAll(string path, byte[] contact, byte[] other)
+    /// <exception cref="HttpRefusal">413: they do not fit together.</exception>
+    public byte[] TakeAll(byte[] contact, byte[] other)
     {
         var card = VCard.Read(contact);
         try
@@ -85,9 +85,7 @@ internal sealed class ImportDifferences(ImportCall call, ImportTally tally, Rere
         }
         catch (ItemTooLargeException tooLarge)
         {
-            var reason = $"The card and the existing contact are too large together. {tooLarge.Message}";
-            tally.Refuse(path, new ReportedRefusal(ItemTitle.Of(other), ImportFault.TooLarge, reason));
-            return null;
+            throw new HttpRefusal(StatusCodes.Status413PayloadTooLarge, $"The card and the existing contact are too large together. {tooLarge.Message}");
         }
     }
 

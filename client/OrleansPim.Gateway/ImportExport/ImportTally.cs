@@ -20,7 +20,7 @@ internal sealed class ImportTally(ImportReport? report, ImportProgress progress,
     private readonly List<long> _entries = [];
     private readonly List<ImportedItemModel> _shown = [];
     private readonly ReportedList<ImportDifferenceModel> _differences = new();
-    private int _untaken;
+    private readonly ReportedList<ImportDifferenceModel> _untaken = new(maximumNamed: 20);
     private int _found;
     private int _merged;
     private int _stored;
@@ -82,7 +82,8 @@ internal sealed class ImportTally(ImportReport? report, ImportProgress progress,
     /// <param name="describe">Called only for the first items.</param>
     public void Differ(bool isTaken, byte[] before, byte[] after, Func<ImportDifferenceModel> describe)
     {
-        _untaken += isTaken ? 0 : 1;
+        if (!isTaken)
+            _untaken.Add(describe);
         _differences.Add(describe);
         if (IsPreview && _differences.Count == _differences.Named.Count)
             report?.AddCompared(_differences.Named[^1].Id, before, after);
@@ -91,13 +92,12 @@ internal sealed class ImportTally(ImportReport? report, ImportProgress progress,
     /// <summary>Warns of the values that were not taken.</summary>
     public void WarnOfDifferences()
     {
-        if (_untaken == 0)
+        if (_untaken.Count == 0)
             return;
-        var name = (_differences.Named.Find(difference => !difference.IsTaken) ?? _differences.Named[0]).Name;
         Warn(
-            $"Existing items for which the file has other values, which are not imported: {_untaken}. To import those values, use take=all "
+            $"Existing items for which the file has other values, which are not imported: {_untaken.Count}. To import those values, use take=all "
             + "or take= with ids from differences. To replace whole items, use existing=replace.",
-            new ImportRemark("differing", _untaken, name));
+            new ImportRemark("differing", _untaken.Count, _untaken.Named));
     }
 
     /// <summary>Counts a photo that is stored already.</summary>

@@ -5,6 +5,7 @@ using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Portal.Collections;
 using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Import;
 
@@ -43,7 +44,7 @@ internal sealed record ImportDetails(
         return new(
             [
                 .. targets.SelectMany(id => WarnOfReaders(visit, id)),
-                .. report.Warnings.Select(one => words.Count($"import.{tense}.{one.Kind}", (int)one.Values[0], ItemTitle.Shorten($"{one.Values[1]}"))),
+                .. report.Warnings.Select(one => words.Count($"import.{tense}.{one.Kind}", (int)one.Values[0], SubjectOf(visit, one))),
             ],
             [.. existing, .. created, .. remarks],
             report.Refused.Count,
@@ -88,6 +89,20 @@ internal sealed record ImportDetails(
         {
             // The import is complete, and its notice has the numbers. A preview of the same file has the lists.
             return null;
+        }
+    }
+
+    /// <summary>What a warning is about: a name, or the first items that differ, each with the labels of its differing values.</summary>
+    private static string SubjectOf(Visit visit, ImportRemark warning)
+    {
+        if (warning.Values is not [int count, List<ImportDifferenceModel> items])
+            return ItemTitle.Shorten($"{warning.Values[1]}");
+        return visit.Words.List(items.ConvertAll(Describe), count - items.Count);
+
+        string Describe(ImportDifferenceModel item)
+        {
+            var labels = item.Values.Select(value => DifferingLines.LabelOf(visit.Words, value.Property)).Distinct();
+            return $"{visit.Words["import.quoted", visit.TitleOf(item.Name)]} ({ItemTitle.Cut(string.Join(", ", labels), MaximumText)})";
         }
     }
 

@@ -1,4 +1,3 @@
-using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Pages;
@@ -42,20 +41,6 @@ internal static class ItemFacts
                let same = one == other || Math.Max(one.Length, other.Length) <= MaximumLength ? 0 : one.AsSpan().CommonPrefixLength(other)
                select (label, Shorten(one, same), Shorten(other, same)),
         ];
-    }
-
-    /// <summary>Whether any field of a well-formed item would be different without a property.</summary>
-    public static bool Shows(Words words, byte[] body, string property)
-    {
-        var root = ComponentReader.Read(body);
-        var parts = root.Components.Where(part => part.Name != "VTIMEZONE").SelectMany(part => part.Components.Prepend(part)).Prepend(root);
-        var lines = parts.SelectMany(part => part.Lines).Where(line => line.Name == property).ToList();
-        if (lines.Count == 0)
-            return false;
-        var edit = new BodyEdit(body);
-        foreach (var line in lines)
-            edit.Remove(line);
-        return Compare(words, body, edit.ToArray()).Count > 0;
     }
 
     private static OrderedDictionary<string, string> Read(Words words, byte[]? body)

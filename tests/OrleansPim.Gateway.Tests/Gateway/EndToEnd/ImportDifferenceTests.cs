@@ -24,18 +24,18 @@ public sealed class ImportDifferenceTests(GatewayHost host)
         Assert.Empty(ValuesOf(await phone.ImportAsync(file)));
     }
 
-    [Fact]
-    public async Task Choice_from_a_preview_does_not_replace_a_value_that_the_preview_has_not_shown()
+    [Theory, InlineData("ORG:Initech", "Initech"), InlineData("ORG;X-ID=7:Acme", "Acme (X-ID=7)")]
+    public async Task Choice_from_a_preview_does_not_replace_a_value_that_the_preview_has_not_shown(string changed, string shown)
     {
         var phone = await host.NewPhoneAsync();
         await phone.PutCardAsync("a.vcf", Card("a", "ORG:Acme"));
         var preview = await phone.ImportAsync(Card("b", "ORG:Globex"), "?preview=true");
-        await phone.PutCardAsync("a.vcf", Card("a", "ORG:Initech"));
+        await phone.PutCardAsync("a.vcf", Card("a", changed));
 
         var result = await phone.ImportAsync(Card("b", "ORG:Globex"), $"?take={preview["differences"]![0]!["id"]}");
 
-        Assert.Equal(["ORG Initech Globex"], ValuesOf(result));
-        Assert.Equal([Card("a", "ORG:Initech")], await phone.BodiesAsync());
+        Assert.Equal([$"ORG {shown} Globex"], ValuesOf(result));
+        Assert.Equal([Card("a", changed)], await phone.BodiesAsync());
     }
 
     [Fact]
@@ -98,8 +98,21 @@ public sealed class ImportDifferenceTests(GatewayHost host)
 
         var result = await phone.ImportAsync(Card("a", $"NOTE:{new string('y', GatewayHost.MaximumItemLength / 2)}"), "?take=all");
 
+        Assert.Equal((0, 0, 1), result.Tally());
         Assert.Contains("too large together", (string)result["refusals"]![0]!["reason"]!, StringComparison.Ordinal);
         Assert.Equal(own, (await phone.GetAsync(phone.Contacts + "a.vcf")).Text);
+    }
+
+    [Fact]
+    public async Task Card_whose_differing_values_do_not_fit_into_the_contact_of_its_person_is_stored_beside_it()
+    {
+        var phone = await host.NewPhoneAsync();
+        var half = new string('x', GatewayHost.MaximumItemLength / 2);
+        await phone.PutCardAsync("a.vcf", Card("a", "TITLE:Cook", $"NOTE:{half}"));
+
+        var result = await phone.ImportAsync(Card("b", $"TITLE:{half}", "URL:https://example.org"));
+
+        Assert.Equal(((1, 0, 0), 0), (result.Tally(), (int)result["merged"]!));
     }
 
     [Fact]

@@ -73,7 +73,17 @@ public sealed class ContactValueTests(GatewayHost host, SharedChromium chromium)
         Assert.DoesNotContain("Already in your account", preview.Text, StringComparison.Ordinal);
         Assert.Contains("Globex", Assert.Single(await owner.ReadAllAsync(owner.Phone.Contacts)), StringComparison.Ordinal);
         Assert.Contains("LOCATION:Here", Assert.Single(await owner.ReadAllAsync(owner.Phone.Calendar)), StringComparison.Ordinal);
-        Assert.Contains("The file has different values for “Dentist”. Yours were kept.", done.Text, StringComparison.Ordinal);
+        Assert.Contains("The file has different values for “Dentist” (Location). Yours were kept.", done.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Import_without_a_preview_names_every_item_and_field_that_it_has_left_out()
+    {
+        using var owner = await WithKnownItemsAsync();
+
+        var done = await owner.SendFilesAsync(await owner.Browser.GetAsync("/import"), "Import", ("all.zip", ChangedItems()));
+
+        Assert.Contains("“Dr. Jürgen Müller Jr.” (Company, Job title) and “Dentist” (Location).", done.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -93,6 +103,21 @@ public sealed class ContactValueTests(GatewayHost host, SharedChromium chromium)
     }
 
     [Fact]
+    public async Task Merge_names_the_details_that_it_would_leave_out_and_no_others()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutCardAsync("a", Full);
+        await owner.PutCardAsync("b", Other);
+        var plain = await owner.Browser.GetAsync("/contacts/same");
+        await owner.PutCardAsync("b", [.. Other, "ADR;TYPE=HOME;X-DOOR=4711:Box 7;Loft;1 Main St;Springfield;IL;62704;USA"]);
+
+        var page = await owner.Browser.GetAsync("/contacts/same");
+
+        Assert.DoesNotContain("leave out", plain.Text, StringComparison.Ordinal);
+        Assert.All(["leave out", "X-DOOR=4711"], part => Assert.Contains(part, page.Text, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Contact_that_is_kept_keeps_its_labels_and_its_source()
     {
         using var owner = await Owner.NewAsync(host);
@@ -105,17 +130,46 @@ public sealed class ContactValueTests(GatewayHost host, SharedChromium chromium)
         Assert.All(["UID:b", "merged1.EMAIL:", "merged1.X-ABLabel:Club", "SOURCE:"], part => Assert.Contains(part, card, StringComparison.Ordinal));
     }
 
-    [Fact]
-    public async Task Preview_names_the_lost_properties_that_have_no_field()
+    [Theory, InlineData(null), InlineData("REQUEST")]
+    public async Task Preview_shows_every_line_that_an_event_would_lose_and_none_twice(string? method)
     {
         using var owner = await Owner.NewAsync(host);
-        string[] lines = ["DTSTART:20310301T100000Z", "SUMMARY:Dentist", "LOCATION:Here", "X-GOOGLE-CONFERENCE:abc-defg", "COMMENT:Bring the card"];
+        string[] lines =
+        [
+            "DTSTART:20310301T090000Z", "SUMMARY;ALTREP=\"cid:agenda\":Dentist", "LOCATION:Here", "X-GOOGLE-CONFERENCE:abc-defg", "COMMENT:Bring the card",
+            $@"DESCRIPTION:{new string('x', 700)}\nDoor code 4711", "RRULE:FREQ=YEARLY;BYWEEKNO=9",
+            "BEGIN:VLOCATION", "UID:p", "NAME:Car park", "END:VLOCATION",
+        ];
         await owner.PutAsync($"{owner.Phone.Calendar}e.ics", Owner.Calendar("VEVENT", "e", lines));
+        var newer = Dentist("There\r\nSEQUENCE:1");
+        var file = method is null ? newer : newer.Replace("VERSION:2.0", $"VERSION:2.0\r\nMETHOD:{method}", StringComparison.Ordinal);
 
-        var preview = await owner.SendFilesAsync(await owner.Browser.GetAsync("/import"), "Preview", ("all.zip", ChangedItems()));
+        var preview = await owner.SendFilesAsync(await owner.Browser.GetAsync("/import"), "Preview", ("all.zip", Imports.Pack(("b.ics", file))));
 
-        Assert.All(["abc-defg", "Bring the card"], part => Assert.Contains(part, preview.Text, StringComparison.Ordinal));
-        Assert.Equal(2, preview.Text.Split("Here There").Length);
+        string[] lost = ["Here", "abc-defg", "Bring the card", "cid:agenda", "Door code 4711", "BYWEEKNO=9"];
+        Assert.All(lost, part => Assert.Equal(2, preview.Text.Split(part).Length));
+        Assert.DoesNotContain("20310301", preview.Text, StringComparison.Ordinal);
+
+        // A scheduling message without subcomponents keeps the stored ones.
+        Assert.Equal(method is null ? 2 : 1, preview.Text.Split("Car park").Length);
+    }
+
+    [Theory]
+    [InlineData("ORG;SORT-AS=Emca:Acme", "ORG:Globex", "Emca")]
+    [InlineData("ORG;X-ID=4711:Acme", "ORG:Acme;Research", "4711")]
+    [InlineData("BDAY:1980-02-03|BDAY:1981-04-05|TITLE:Cook", "BDAY:1980-02-03|BDAY:1982-04-05|TITLE:Chef", "1981-04-05")]
+    [InlineData("PHOTO;VALUE=uri:https://example.org/raj.jpg", "PHOTO;ENCODING=b:AAAA", "example.org/raj.jpg")]
+    [InlineData("NOTE:Nuts|NOTE;LANGUAGE=gsw:Peas", "NOTE:Milk", "gsw")]
+    public async Task Preview_shows_every_line_that_a_contact_would_lose(string own, string other, string lost)
+    {
+        using var owner = await Owner.NewAsync(host);
+        string[] common = ["FN:Raj Patel", "TEL:+1 555 010 0100"];
+        await owner.PutCardAsync("a", [.. common, .. own.Split('|')]);
+        var file = Imports.Pack(("a.vcf", Owner.Card("b", [.. common, .. other.Split('|')])));
+
+        var preview = await owner.SendFilesAsync(await owner.Browser.GetAsync("/import"), "Preview", ("all.zip", file));
+
+        Assert.Contains(lost, preview.Text, StringComparison.Ordinal);
     }
 
     [Fact]
