@@ -15,9 +15,11 @@ internal static class RenamedPhotos
             .ToLookup(photo => ItemTag.Of(photo.Item!), photo => Math.Max(photo.Item!.Sequence, photo.Collection.CreatedSequence));
         if (gone.Count == 0)
             return [];
-        return from folder in FolderTree.Of(now, CollectionId.Photos)
+        var first = gone.Min(arrivals => arrivals.Min());
+        return from folder in now.Collections.ChangedSince(first)
                where PhotoScope.Includes(folder.Id)
-               from item in folder.Items.Items
+               from name in folder.NamesSince(first)
+               let item = folder.Items.Find(name)!
                where gone[ItemTag.Of(item)].Any(arrival => Math.Max(item.Sequence, folder.Stored.CreatedSequence) > arrival)
                select new RestoreDifference(folder.Id, item.Name);
     }

@@ -319,7 +319,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
 
     private void Remove(CollectionState collection)
     {
-        var photos = PhotoScope.Includes(collection.Id) ? FolderTree.Of(_state, collection.Id).Sum(folder => folder.Items.Items.Count) : 0;
+        var photos = PhotoScope.Includes(collection.Id) ? FolderTree.CountItems(_state, collection) : 0;
         _removed += Math.Max(photos, Counted(collection.Id, collection.Items.Items.Count));
         foreach (var mutation in CollectionDecider.Remove(_state, collection))
             Do(mutation);

@@ -295,8 +295,9 @@ internal sealed class UndoTrace(UndoRequest request)
     private static void LeaveOutCollectionsInUse(SubscriberState now, Dictionary<RestoreDifference, StoredVersion?> steps)
     {
         var made = steps.Where(step => step is { Key.Item: null, Value: null }).Select(step => step.Key).ToList();
-        var filled = steps.Where(step => step.Value is not null).Select(step => step.Key.Collection).ToHashSet();
-        made.Where(place => filled.Any(id => FolderTree.Contains(place.Collection, id)) || !FolderTree.Of(now, place.Collection).All(Goes))
+        var filled = steps.Where(step => step.Value is not null).Select(step => step.Key.Collection).Distinct();
+        var inUse = filled.SelectMany(FolderTree.PathOf).ToHashSet();
+        made.Where(place => inUse.Contains(place.Collection) || !FolderTree.Of(now, place.Collection).All(Goes))
             .ToList().ForEach(place => steps.Remove(place));
 
         bool Goes(CollectionState collection) => collection.Items.Items.Select(item => (string?)item.Name).Prepend(null)

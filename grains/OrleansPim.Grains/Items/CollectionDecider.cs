@@ -54,7 +54,7 @@ internal static class CollectionDecider
             return Step.Refuse(RefusalReason.DefaultCollection);
         if (change.UnchangedSince is { } seen && FolderTree.SequenceOf(state, collection) > seen)
             return Step.Refuse(RefusalReason.PreconditionFailed);
-        return change.MustBeEmpty && CountItems(state, collection) > 0
+        return change.MustBeEmpty && FolderTree.CountItems(state, collection) > 0
             ? Step.Refuse(RefusalReason.CollectionNotEmpty)
             : Step.Do(Remove(state, collection), created: false);
     }
@@ -63,7 +63,7 @@ internal static class CollectionDecider
     public static IReadOnlyList<Mutation> Remove(SubscriberState state, CollectionState collection) =>
     [
         .. FolderTombstone.Leave(state, collection),
-        new Mutation { CollectionDeleted = new CollectionDeleted { Key = collection.Stored.Key, Items = CountItems(state, collection) } },
+        new Mutation { CollectionDeleted = new CollectionDeleted { Key = collection.Stored.Key, Items = FolderTree.CountItems(state, collection) } },
         .. KeepLimit(state, collection.Id),
     ];
 
@@ -90,9 +90,6 @@ internal static class CollectionDecider
             ? Step.Refuse(limit)
             : Step.Do(new Mutation { CollectionPropertiesSet = mutation }, created: false);
     }
-
-    private static int CountItems(SubscriberState state, CollectionState collection) =>
-        FolderTree.Of(state, collection.Id).Sum(one => one.Items.Items.Count);
 
     private static Mutation Create(CollectionId id, IEnumerable<string> components, StoredProperties? properties)
     {

@@ -52,9 +52,7 @@ internal static class DisplacedPhotos
             return [];
 
         // A photo that the account already has is no edit, and the mark would hide all its copies.
-        var tag = ItemTag.Of(put);
-        var folders = state.Collections.Values.Where(one => one.Id.Kind == CollectionKind.Photos);
-        if (folders.SelectMany(one => one.Items.Items).Any(photo => ItemTag.Of(photo) == tag))
+        if (state.Copies.Has(ItemTag.Of(put)))
             return [];
         var set = new ItemPropertiesSet { Key = folder.Stored.Key, Name = put.Name.Value };
         set.Changes.Add(new PropertyChange { Name = mark.Name, Value = mark.Value });

@@ -87,7 +87,7 @@ internal sealed class ItemReads(SubscriberLedger subscriber, ContentChunks chunk
     public async Task<Item?> FindByNumberAsync(Caller caller, long number, CancellationToken cancellationToken)
     {
         var state = await subscriber.ReadAsync(caller, ReadConsistency.Bounded, cancellationToken);
-        if (NumberedFiles.Find(state, subscriber.Id, number) is not var (folder, name))
+        if (subscriber.Loader.Files.Find(state, number) is not var (folder, name))
             return null;
         var items = await GetAsync(state, folder, [name], cancellationToken);
         return items[0];

@@ -17,6 +17,7 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
 {
     private Task<Ledger<SubscriberState>?>? _opening;
     private Admission? _admission;
+    private NumberedFiles? _files;
     private bool _leadsNextOpening;
 
     /// <summary>The ledger in memory, which may be stale or fenced. Serve requests through <see cref="SubscriberLedger"/> instead.</summary>
@@ -25,9 +26,12 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
     /// <summary>Whether the ledger or its bodies are being loaded.</summary>
     public bool IsOpening => _opening is { IsCompleted: false };
 
-    /// <summary>The memory of the open ledger plus the reservation of a running load, in bytes.</summary>
-    public long EstimatedMemory =>
-        (_admission?.Reserved ?? 0) + (Current is { } ledger ? ledger.Decided.EstimatedMemory + (2L * ledger.Head.TailLength) : 0);
+    /// <summary>The index of the ledger's files. It is created on first use, and dropped with the ledger.</summary>
+    public NumberedFiles Files => _files ??= new NumberedFiles(subscriber.Id);
+
+    /// <summary>The memory of the open ledger and its index of files, plus the reservation of a running load, in bytes.</summary>
+    public long EstimatedMemory => (_admission?.Reserved ?? 0) + (_files?.EstimatedMemory ?? 0)
+        + (Current is { } ledger ? ledger.Decided.EstimatedMemory + (2L * ledger.Head.TailLength) : 0);
 
     private LedgerSettings Settings => subscriber.Settings;
 
@@ -130,6 +134,7 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
     {
         var ledger = Current;
         Current = null;
+        _files = null;
         if (ledger is not null)
             await ledger.DisposeAsync();
     }

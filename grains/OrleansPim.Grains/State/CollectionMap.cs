@@ -66,6 +66,19 @@ internal sealed class CollectionMap : IReadOnlyDictionary<CollectionId, Collecti
         }
     }
 
+    /// <summary>Lazily enumerates the collections that an entry above a sequence has created, moved or changed, in order.</summary>
+    public IEnumerable<CollectionState> ChangedSince(long sequence)
+    {
+        var path = new Stack<CollectionNode>();
+        DescendToChange(path, _root, sequence);
+        while (path.TryPop(out var node))
+        {
+            if (node.Collection.MayHaveChangedSince(sequence))
+                yield return node.Collection;
+            DescendToChange(path, node.Right, sequence);
+        }
+    }
+
     /// <summary>The totals of a range.</summary>
     /// <inheritdoc cref="Between" path="/param"/>
     public CollectionTotals TotalsBetween(CollectionId? first, CollectionId? end) => Add(_root, first, end);
@@ -129,6 +142,12 @@ internal sealed class CollectionMap : IReadOnlyDictionary<CollectionId, Collecti
                 path.Push(node);
             node = isBelow ? node.Right : node.Left;
         }
+    }
+
+    private static void DescendToChange(Stack<CollectionNode> path, CollectionNode? node, long sequence)
+    {
+        for (; node is not null && node.Totals.Sequence > sequence; node = node.Left)
+            path.Push(node);
     }
 
     private static CollectionTotals Add(CollectionNode? node, CollectionId? first, CollectionId? end)

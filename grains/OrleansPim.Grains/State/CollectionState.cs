@@ -27,6 +27,15 @@ internal sealed record CollectionState(StoredCollection Stored, ItemIndex Items)
     /// <summary>Whether an item was changed or deleted above a sequence; needs no items.</summary>
     public bool MayHaveChangedSince(long sequence) => sequence < Stored.Sequence;
 
+    /// <summary>The names of the items that arrived or changed above a sequence, in no order.</summary>
+    public IEnumerable<string> NamesSince(long sequence)
+    {
+        // The items of a moved or copied collection keep their sequences.
+        if (Stored.CreatedSequence > sequence)
+            return Items.Scan(string.Empty, last: null).Select(item => item.Name);
+        return Items.ChangedSince(sequence).Select(change => change.Name).Where(name => !Items.Tombstones.ContainsKey(name));
+    }
+
     /// <summary>Returns a copy with other items, changed at <paramref name="sequence"/>.</summary>
     public CollectionState With(ItemIndex items, long sequence) => new(Stored.At(sequence), items);
 }

@@ -100,7 +100,7 @@ internal sealed class DeletionWindows
 
         // A collection that was deleted as a whole has left no tombstones.
         if (collection.Stored.CreatedSequence > window.BeforeSequence)
-            return FolderTree.Of(state, collection.Id).Sum(one => one.Items.Items.Count) * 2 > window.Items;
+            return FolderTree.CountItems(state, collection) * 2 > window.Items;
 
         // A window does not record its last entry. The first deletion after its time is an upper bound.
         var later = state.Deletions.All.FirstOrDefault(other => other.BeforeSequence > window.BeforeSequence && other.FirstUnixMs > window.FirstUnixMs

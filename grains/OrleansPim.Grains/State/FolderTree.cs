@@ -23,6 +23,14 @@ internal static class FolderTree
         state.Collections.TotalsBetween(Next(CollectionId.Photos), CollectionId.ImportLog)
         + state.Collections.TotalsBetween(Next(CollectionId.ImportLog), end: null);
 
+    /// <summary>Counts the items of a collection and of its descendants, without a visit of those.</summary>
+    public static int CountItems(SubscriberState state, CollectionState collection)
+    {
+        if (!MayHaveDescendants(state, collection.Id))
+            return collection.ItemCount;
+        return collection.ItemCount + state.Collections.TotalsBetween(FirstBelow(collection.Id), EndBelow(collection.Id)).Items;
+    }
+
     /// <summary>Returns the direct subfolders of a folder. It skips their descendants without a visit.</summary>
     public static IEnumerable<CollectionState> ChildrenOf(SubscriberState state, CollectionId parent)
     {
@@ -95,6 +103,13 @@ internal static class FolderTree
         }
 
         return sequences;
+    }
+
+    /// <summary>Returns a collection and all folders that contain it, innermost first.</summary>
+    public static IEnumerable<CollectionId> PathOf(CollectionId id)
+    {
+        for (CollectionId? next = id; next is { } one; next = ParentOf(one))
+            yield return one;
     }
 
     /// <summary>Returns a folder's ancestors without the root, outermost first.</summary>

@@ -30,6 +30,10 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
     /// <summary>The items whose body is stored as content. Such items are never packed, so a partial state has them all.</summary>
     public IEnumerable<StoredItem> WithContent => trees.Items.Where(item => item.Content is not null);
 
+    /// <summary>The tags of the other items, in no order. It needs no bodies.</summary>
+    public IEnumerable<ItemTag> InlineTags => Enumerable.Range(0, packed.Count).Where(IsVisible).Select(packed.TagAt)
+        .Concat(trees.Items.Where(item => item.Content is null).Select(ItemTag.Of));
+
     /// <summary>The items that have properties. They are never packed either.</summary>
     public IEnumerable<StoredItem> WithProperties => trees.Items.Where(item => item.Properties is not null);
 

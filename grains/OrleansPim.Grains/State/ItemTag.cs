@@ -21,6 +21,9 @@ internal readonly record struct ItemTag(ulong High, ulong Low)
     /// <summary>The tag that an item has once it is put.</summary>
     public static ItemTag Of(PutItem change) => change.Content is null ? Of(change.Body) : Of(change.Content);
 
+    /// <summary>The tag of the body that a content claims to be.</summary>
+    public static ItemTag Of(StoredContent content) => Read(content.Sha256.Span);
+
     public static ItemTag Of(StoredItem item) => new(item.TagHigh, item.TagLow);
 
     /// <summary>The tag of an item's body as a person stored it, before a restore or scheduling edited it. It identifies the version in the history.</summary>

@@ -1,10 +1,12 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using Google.Protobuf;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
+using OrleansPim.Contracts.Photos;
 using OrleansPim.Contracts.Sync;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Items;
@@ -21,6 +23,10 @@ namespace OrleansPim.Tests.Grains.State;
 public sealed class FolderCostTests
 {
     private static readonly CollectionId Day = Folder("2000/03/04"), Missing = Folder("2000/03/none");
+    private static readonly SubscriberId Ann = SubscriberId.Parse("ann");
+
+    // Worlds are copied before a change.
+    private static readonly ConcurrentDictionary<int, StateWorld> Daily = [];
 
     [Fact]
     public void Commits_reads_and_their_checks_visit_no_unrelated_folder()
@@ -45,6 +51,67 @@ public sealed class FolderCostTests
 
         // The root has ten times the years.
         Read(many.State, CollectionId.Photos);
+    }
+
+    [Fact]
+    public void Put_that_displaces_a_hidden_photo_visits_no_other_folder()
+    {
+        var hidden = NewFile(Day, "a.jpg") with { Properties = new Dictionary<string, string?> { [PhotoPropertyNames.Hidden] = "1" } };
+        var (few, many) = (WithDailyFiles(700), WithDailyFiles(7_000));
+        Assert.All([few, many], world => Assert.True(world.Change(hidden).IsCommitted));
+
+        AssertSameCost(world => Assert.Single(DisplacedPhotos.FindHiding(world.State, NewFile(Day, "a.jpg") with { Body = [2] })), few, many);
+    }
+
+    [Fact]
+    public void Undo_looks_for_a_renamed_photo_only_among_later_changes()
+    {
+        var (few, many) = (WithDailyFiles(700), WithDailyFiles(7_000));
+        var traces = new[] { few, many }.ToDictionary(world => world, world => FollowUndo(world, NewFile(Day, "a.jpg")));
+        var move = new MoveItem { Collection = Day, Name = new ItemName("a.jpg"), Destination = Day, DestinationName = new ItemName("b.jpg") };
+        Assert.All([few, many], world => Assert.True(world.Change(move).IsCommitted));
+
+        AssertSameCost(world => Assert.Equal([new RestoreDifference(Day, "b.jpg")], traces[world].Plan(world.State).LeftOut), few, many);
+    }
+
+    [Fact]
+    public void Undo_of_a_move_costs_the_same_for_each_moved_folder()
+    {
+        var (few, many) = (AllocationsWith(200), AllocationsWith(2_000));
+
+        Assert.InRange(many, few, 15 * few);
+
+        static long AllocationsWith(int folders)
+        {
+            var paths = Enumerable.Range(0, folders).Select(number => $"old/{number}").Prepend("old");
+            var world = With(paths.Select(path => new CreateCollection { Collection = Folder(path) }));
+            var trace = FollowUndo(world, new TransferCollection { Collection = Folder("old"), Destination = Folder("new") });
+            return AllocationsOf(() => trace.Plan(world.State));
+        }
+    }
+
+    [Fact]
+    public void Mass_deletion_of_a_restored_folder_is_summarized_without_a_visit_of_its_subfolders()
+    {
+        var world = WithDailyFolders(700);
+        world.Change(NewFile(Day, "a.jpg"));
+        Assert.InRange(CutOut(RootOf(world.State.Collections), "2001/06/"), 5, 30);
+
+        Assert.True(DeletionWindows.IsSettled(world.State, new StoredDeletionWindow { Key = CollectionId.Photos.ToKey(), Items = 1 }));
+        Assert.False(DeletionWindows.IsSettled(world.State, new StoredDeletionWindow { Key = CollectionId.Photos.ToKey(), Items = 2 }));
+    }
+
+    [Fact]
+    public void Only_the_first_lookup_of_a_file_number_visits_unchanged_folders()
+    {
+        var (world, files) = (WithDailyFolders(700), new NumberedFiles(Ann));
+        Assert.Null(files.Find(world.State, FileNumber.Of(Ann, Day, "a.jpg")));
+        Assert.InRange(CutOut(RootOf(world.State.Collections), "2001/06/"), 5, 30);
+
+        world.Change(NewFile(Day, "a.jpg"));
+
+        Assert.Equal((Day, new ItemName("a.jpg")), files.Find(world.State, FileNumber.Of(Ann, Day, "a.jpg")));
+        Assert.Null(files.Find(world.State, FileNumber.Of(Ann, Day, "b.jpg")));
     }
 
     [Fact]
@@ -79,28 +146,29 @@ public sealed class FolderCostTests
         }
     }
 
-    [Fact]
-    public void Photos_of_one_chunk_and_one_length_have_different_hash_codes()
-    {
-        var hashes = Enumerable.Range(0, 100).Select(number => ByteString.CopyFromUtf8($"{number:D32}"));
-
-        var codes = hashes.Select(hash => new PhotoContent(new StoredContent { Sha256 = hash, Chunks = { hash } }, 10_000).GetHashCode());
-
-        Assert.InRange(codes.Distinct().Count(), 98, 100);
-    }
-
     private static void AssertSameCost(Action<StateWorld> call, StateWorld few, StateWorld many)
     {
-        var (small, large) = (AllocationsOf(few), AllocationsOf(many));
+        var (small, large) = (AllocationsOf(() => call(few)), AllocationsOf(() => call(many)));
         Assert.InRange(large, 0, 2 * small);
+    }
 
-        long AllocationsOf(StateWorld world)
-        {
-            call(world);
-            var before = GC.GetAllocatedBytesForCurrentThread();
-            call(world);
-            return GC.GetAllocatedBytesForCurrentThread() - before;
-        }
+    private static long AllocationsOf(Action call)
+    {
+        call();
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        call();
+        return GC.GetAllocatedBytesForCurrentThread() - before;
+    }
+
+    // Commits a change, and chooses it for an undo.
+    private static UndoTrace FollowUndo(StateWorld world, Change change)
+    {
+        var before = world.State;
+        Assert.True(world.Change(change).IsCommitted);
+        var span = new ChangeSpan(world.State.Sequence, world.State.Sequence, Author: null);
+        var trace = new UndoTrace(new UndoRequest { Order = new RequestId(world.Ids.NextId()), Spans = [span] });
+        trace.Follow(new EntryChanges(before, world.Entries[^1]));
+        return trace;
     }
 
     // What the grain does with the state for one change, and the history with its entry.
@@ -129,7 +197,7 @@ public sealed class FolderCostTests
         var list = new ListRequest { Collection = id };
         var sync = new SyncRequest { Collection = id, Since = 0 };
         Assert.Null(ReadCheck.FindFault(state, collections, path));
-        Assert.False(StateReads.Describe(state, SubscriberId.Parse("ann"), 0, collections).HasPhotos);
+        Assert.False(StateReads.Describe(state, Ann, 0, collections).HasPhotos);
         Assert.Null(ReadCheck.FindFault(state, list, StateReads.List(state, list)));
         Assert.Null(ReadCheck.FindFault(state, sync, StateReads.Sync(state, sync)));
     }
@@ -157,6 +225,17 @@ public sealed class FolderCostTests
             from format in (string[])["yyyy", "yyyy/MM", "yyyy/MM/dd"]
             select new DateOnly(2000, 1, 1).AddDays(number).ToString(format, CultureInfo.InvariantCulture);
         return With(paths.Distinct().Select(path => new CreateCollection { Collection = Folder(path) }));
+    }
+
+    private static StateWorld WithDailyFiles(int days) => Daily.GetOrAdd(days, CreateDailyFiles).Copy();
+
+    private static StateWorld CreateDailyFiles(int days)
+    {
+        var world = WithDailyFolders(days);
+        var files = world.State.Collections.OfKind(CollectionKind.Photos).Select(folder => NewFile(folder.Id, "day.jpg"));
+        foreach (var batch in files.Chunk(ChangeRequest.MaximumChanges))
+            Assert.True(world.Change(batch).IsCommitted);
+        return world;
     }
 
     private static StateWorld WithKoreanFiles(int count) => With(Enumerable.Range(0, count).Select(number => NewFile(CollectionId.Photos, KoreanName(number))));
