@@ -32,12 +32,12 @@ internal static class EntryWalk
     public static async Task RunAsync(Ledger<SubscriberState> ledger, SubscriberState start, long last, Action<EntryChanges> follow, CancellationToken cancellationToken)
     {
         if (start.Sequence < last)
-            await HistoryGap.ExplainAsync(ledger, () => ledger.AggregateAsync(start.Sequence, DateTimeOffset.MinValue, start, Next, cancellationToken), cancellationToken);
+            await HistoryGap.ExplainAsync(ledger, ReadAsync, cancellationToken);
+
+        Task<SubscriberState> ReadAsync() => ledger.AggregateAsync(start.Sequence, last, DateTimeOffset.MinValue, start, Next, cancellationToken);
 
         SubscriberState Next(SubscriberState before, Entry entry)
         {
-            if (entry.Sequence > last)
-                return before;
             if (entry.Sequence != before.Sequence + 1)
                 throw new UnavailableException("The oldest part of the history was pruned while it was being read. Try again.");
             var changes = new EntryChanges(before, entry);

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using OrleansPim.Contracts.History;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
@@ -12,13 +13,16 @@ namespace OrleansPim.Grains.History;
 /// An entry does not contain the previous values, so the history is replayed in windows that grow towards the past until a page is full. The newest
 /// events are cached for a while, so the next read replays only the entries committed since. Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
-internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks chunks)
+internal sealed partial class HistoryReader(SubscriberLedger subscriber, ContentChunks chunks)
 {
     /// <summary>The number of entries in the first window. Each further window is three times as large as all earlier ones together.</summary>
     public const int FirstWindow = 1_000;
 
     /// <summary>How far one page looks back for its events, in entries.</summary>
     public const int MaximumEntries = 64_000;
+
+    /// <summary>How many entries after a page are searched for the restores of its deleted photos.</summary>
+    public const int LookAhead = 1_000;
 
     /// <summary>The maximum size of the cached events, in bytes.</summary>
     public const long MaximumSize = 8 * 1024 * 1024;
@@ -90,7 +94,7 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
         var oldest = wanted.Count > request.Limit ? wanted[request.Limit - 1].Span.Last : stretch.After + 1;
         var shown = wanted.TakeWhile(one => one.Span.Last >= oldest).ToList();
         var firstMissing = shown.Min(one => ReturnedPhotos.FindFirstMissing(one.Removed, now));
-        var returned = await FindReturnedAsync(ledger, now, firstMissing, cancellationToken);
+        var returned = await FindReturnedAsync(ledger, now, firstMissing, last, cancellationToken);
         return new HistoryPage([.. shown.Select(one => one.ToContract(now, returned, request.WithContents))], oldest - 1 > floor ? oldest : null);
 
         bool IsWanted(StoredEvent one) => one.Span.Last <= last && one.Span.Last > request.After && (share is null || one.ShareView == share.View)
@@ -107,7 +111,7 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
         await EntryWalk.RunAsync(ledger, after, Math.Min(request.Span.Last, now.Sequence), Follow, cancellationToken);
         var next = found.ElementAtOrDefault(DetailsPage.MaximumChanges)?.Id ?? unread;
         var firstMissing = ReturnedPhotos.FindFirstMissing(found.Select(change => change.Removed).OfType<RemovedItem>(), now);
-        var returned = await FindReturnedAsync(ledger, now, firstMissing, cancellationToken);
+        var returned = await FindReturnedAsync(ledger, now, firstMissing, found.LastOrDefault()?.Id.Sequence ?? after, cancellationToken);
         return new DetailsPage([.. found.Take(DetailsPage.MaximumChanges).Select(change => change.ToDetail(now, returned))], next);
 
         void Follow(EntryChanges entry)
@@ -143,23 +147,29 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
         return new ItemSearch(place, share is null ? StoredVersion.At(now, place)?.Item?.Uid : null);
     }
 
-    /// <summary>Finds the photos that came back after an entry, if one is given. It reads only the entries that the cached result lacks.</summary>
+    /// <summary>Finds the photos that came back during a page's entries, or at most <see cref="LookAhead"/> entries later.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="now">The present state.</param>
+    /// <param name="since">The entry that removed the page's first missing photo; <see langword="null"/> if none is missing.</param>
+    /// <param name="last">The page's last entry.</param>
+    /// <param name="cancellationToken">Stops the read.</param>
     private async Task<ReturnedPhotos> FindReturnedAsync(
-        Ledger<SubscriberState> ledger, SubscriberState now, long? since, CancellationToken cancellationToken)
+        Ledger<SubscriberState> ledger, SubscriberState now, long? since, long last, CancellationToken cancellationToken)
     {
         if (since is not { } after)
             return ReturnedPhotos.None;
+        var until = Math.Min(last + LookAhead, now.Sequence);
         var returned = ReturnedPhotos.None with { After = after, Last = after };
-        if (_returned is { Photos: var cached, Epoch: var epoch } && epoch == now.Epoch && cached.After <= after && cached.Last <= now.Sequence)
+        if (_returned is { Photos: var cached, Epoch: var epoch } && epoch == now.Epoch && cached.CanContinue(after, until))
             returned = cached;
         try
         {
-            if (returned.Last < now.Sequence)
-                returned = await ledger.AggregateAsync(returned.Last, DateTimeOffset.MinValue, returned, Follow, cancellationToken);
+            if (returned.Last < until)
+                returned = await ledger.AggregateAsync(returned.Last, until, DateTimeOffset.MinValue, returned, Follow, cancellationToken);
         }
         catch (CorruptReplicasException exception) when (!exception.IsTooNew)
         {
-            // With a gap in the history, every photo that is missing now stays on offer.
+            LogReturnsUnknown(subscriber.Settings.Logger, ledger.Blobs.Keys.Id, after, exception);
             return ReturnedPhotos.None;
         }
 
@@ -168,8 +178,11 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
             _returned = (returned, now.Epoch, size, subscriber.Settings.Time.GetTimestamp());
         return returned;
 
-        ReturnedPhotos Follow(ReturnedPhotos known, Entry entry) => entry.Sequence > now.Sequence ? known : known.Follow(entry);
+        static ReturnedPhotos Follow(ReturnedPhotos known, Entry entry) => known.Follow(entry);
     }
+
+    [LoggerMessage(11141, LogLevel.Warning, "The history of {Ledger} is damaged after entry {Sequence}, so it may offer photos that were restored already")]
+    private static partial void LogReturnsUnknown(ILogger logger, LedgerId ledger, long sequence, Exception exception);
 
     /// <summary>Returns the cached events, extended by the entries committed since; an empty stretch if the cache is unusable.</summary>
     private async Task<Stretch> RecallAsync(Ledger<SubscriberState> ledger, SubscriberState now, CancellationToken cancellationToken)

@@ -28,6 +28,9 @@ internal sealed record ReturnedPhotos(long After, long Last, ImmutableDictionary
         return Folders.TryGetValue(item.Collection, out var photos) && PhotoNames.FindCopy(photos, item.Name, item.Tag)?.Sequence > item.Sequence;
     }
 
+    /// <summary>Whether it includes the start of a range of entries, and does not pass its end.</summary>
+    public bool CanContinue(long after, long until) => After <= after && after <= Last && Last <= until;
+
     /// <summary>Returns a copy that also covers the next entry.</summary>
     public ReturnedPhotos Follow(Entry entry)
     {

@@ -183,12 +183,17 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     }
 
     /// <summary>Aggregates the entries after a sequence, oldest first.</summary>
-    /// <inheritdoc cref="LedgerHistory.AggregateAsync"/>
-    public Task<T> AggregateAsync<T>(long after, DateTimeOffset since, T seed, Func<T, Entry, T> next, CancellationToken cancellationToken)
+    /// <exception cref="ReplicationException">The history cannot be read, or cannot be trusted.</exception>
+    public Task<T> AggregateAsync<T>(long after, DateTimeOffset since, T seed, Func<T, Entry, T> next, CancellationToken cancellationToken) =>
+        AggregateAsync(after, long.MaxValue, since, seed, next, cancellationToken);
+
+    /// <summary>Aggregates the entries after one sequence and up to another, oldest first.</summary>
+    /// <exception cref="ReplicationException">The history cannot be read, or cannot be trusted.</exception>
+    public Task<T> AggregateAsync<T>(long after, long until, DateTimeOffset since, T seed, Func<T, Entry, T> next, CancellationToken cancellationToken)
     {
         var head = Head;
         return ReadAsync(
-            _settings, Blobs, head, () => LedgerHistory.AggregateAsync(Blobs, head, after, since, seed, next, cancellationToken), cancellationToken);
+            _settings, Blobs, head, () => LedgerHistory.AggregateAsync(Blobs, head, after, until, since, seed, next, cancellationToken), cancellationToken);
     }
 
     /// <summary>Writes a snapshot of <see cref="Committed"/> now, which the next commit references. A failure is only logged.</summary>
