@@ -61,9 +61,8 @@ internal sealed partial class SubscriberProvider(
         if (!SubscriberId.TryParse(owner?.Value ?? name, out var id))
             throw HttpRefusal.Forbidden($"The claim {Options.SubscriberClaim} of the token is not a user name.");
         var account = owner is null
-            ? await client.FindByNumberAsync(id, http.RequestAborted)
+            ? await FindAccountAsync(id, request, http.RequestAborted)
             : await client.Operator.Subscriber(id).GetInfoAsync(ReadConsistency.Bounded, http.RequestAborted);
-        account ??= await FindLinkedAccountAsync(request, name, http.RequestAborted);
         var result = account is null ? new ProviderSignInResult(ProviderRefusal.NoAccount) : await SignInAsync(account, name, request, http.RequestAborted);
         if (result.Refusal is { } refusal)
             ReportRefusal(refusal.ToString());
@@ -91,6 +90,17 @@ internal sealed partial class SubscriberProvider(
         const int Significant = 7;
         var digits = string.Concat(request.Subject.Where(char.IsAsciiDigit));
         return PhoneNumbers.IsValid(name) && digits.Contains(name[Math.Max(0, name.Length - Significant)..], StringComparison.Ordinal);
+    }
+
+    private async Task<SubscriberInfo?> FindAccountAsync(SubscriberId name, ProviderSignIn request, CancellationToken cancellationToken)
+    {
+        var holder = await client.FindByNumberAsync(name, cancellationToken);
+        var isNumber = Options.ClaimIsPhoneNumber || Options.SubscriberClaim == ProviderClaims.PhoneNumber;
+        if (isNumber)
+            return holder ?? await FindLinkedAccountAsync(request, name.Value, cancellationToken);
+
+        // Digits may be a user id or a phone number, so they reach an account only if both readings agree.
+        return holder is not null && RecycledNumbers.HasIdOf(holder, name) ? holder : null;
     }
 
     // The provider may learn of a new number before the carrier's program does. Some providers derive the subject from the number, which then passes to

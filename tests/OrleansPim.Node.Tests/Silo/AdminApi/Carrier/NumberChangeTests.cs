@@ -166,6 +166,24 @@ public sealed class NumberChangeTests(RunningNode node) : IClassFixture<RunningN
     }
 
     [Fact]
+    public async Task Digits_in_a_claim_are_a_user_name_unless_the_claim_is_known_to_be_a_phone_number()
+    {
+        using var billing = await Billing.AddAsync(node, "digits", share: 1);
+        await billing.Api.ProvisionAsync("holder", new NewAccount { Number = "4917150" }, Stop);
+        await billing.Api.ProvisionAsync("4917151", new NewAccount(), Stop);
+        await billing.Api.ProvisionAsync("4917152", new NewAccount(), Stop);
+        await billing.Api.SetNumberAsync("4917152", "4917153", Stop);
+        var byName = new SubscriberOpenIdOptions();
+
+        Assert.Null(await ReachAsync("4917150", "0", byName));
+        Assert.Equal("4917151", await ReachAsync("4917151", "0", byName));
+        Assert.Equal("holder", await ReachAsync("4917150", "0", new SubscriberOpenIdOptions { ClaimIsPhoneNumber = true }));
+
+        // The claim may be a number after all, and then this is its next holder.
+        Assert.Null(await ReachAsync("4917152", "0", byName));
+    }
+
+    [Fact]
     public async Task Undo_of_a_number_change_signs_out_whoever_linked_the_account_with_that_number()
     {
         using var billing = await Billing.AddAsync(node, "stolen-token", share: 1);
@@ -319,10 +337,11 @@ public sealed class NumberChangeTests(RunningNode node) : IClassFixture<RunningN
         return (await Client.Operator.Subscriber(SubscriberId.Parse(id)).Access.SignInByProviderAsync(request, Stop)).Refusal;
     }
 
-    private async Task<string?> ReachAsync(string subject, string number)
+    private async Task<string?> ReachAsync(string subject, string number, SubscriberOpenIdOptions? options = null)
     {
-        var options = Options.Create(new SubscriberOpenIdOptions { Issuer = "https://login.example", SubscriberClaim = ProviderClaims.PhoneNumber });
-        var provider = ActivatorUtilities.CreateInstance<SubscriberProvider>(node.Node.Services, options);
+        options ??= new SubscriberOpenIdOptions { SubscriberClaim = ProviderClaims.PhoneNumber };
+        options.Issuer = "https://login.example";
+        var provider = ActivatorUtilities.CreateInstance<SubscriberProvider>(node.Node.Services, Options.Create(options));
         var now = $"{TimeProvider.System.GetUtcNow().ToUnixTimeSeconds()}";
         Claim[] claims = [new("sub", subject), new("phone_number", $"+{number}"), new("phone_number_verified", "true"), new("iat", now), new("auth_time", now)];
         var (id, result) = await provider.SignInAsync(new DefaultHttpContext(), new ClaimsPrincipal(new ClaimsIdentity(claims)));
