@@ -5,7 +5,7 @@
 #   alpha, beta, gamma   the regions: read and list
 #   vault                the vault's container: read, list and create
 #   pruner               the vault's container: also delete
-#   recovery-keys        optional: the keys that `pim vault key` printed, one on each line, the newest first
+#   recovery-keys        the keys that `pim vault key` printed, one on each line, the newest first; a new vault needs one
 # For S3, the files vault and pruner hold Pim__Vault__S3__...=VALUE lines instead, and a region's file is an AWS credentials file with one key.
 set -eu
 [ $# -eq 1 ] || { echo "usage: new-secrets.sh FOLDER" >&2; exit 2; }

@@ -16,6 +16,9 @@ internal sealed class NodeProcess : IAsyncDisposable
     /// <summary>The administration's token.</summary>
     public const string Token = "token-of-the-cluster-tests";
 
+    /// <summary>A recovery key, which a new vault in a container or bucket needs.</summary>
+    public const string RecoveryKey = "00000-11111-22222-33333-44444-55555-66666-77777";
+
     private readonly TemporaryFolder _folder = new();
     private readonly NodePorts _ports = NodePorts.Take();
     private readonly HttpClient _http;

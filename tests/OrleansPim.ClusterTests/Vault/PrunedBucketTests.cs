@@ -20,6 +20,7 @@ public sealed class PrunedBucketTests
         await using var node = new NodeProcess([
             .. clock.Settings, ("Pim__Vault__Retention", "30.00:00:00"), ("Pim__Vault__S3__Bucket", "vault"), ("Pim__Vault__S3__Endpoint", server.Endpoint),
             ("Pim__Vault__S3__AccessKey", S3Process.AccessKey), ("Pim__Vault__S3__SecretKey", S3Process.SecretKey),
+            ("Pim__Vault__RecoveryKeys__0", NodeProcess.RecoveryKey),
         ]);
         await LiveAsync(node, "ann");
         clock.Set("-5d");

@@ -118,6 +118,7 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
     {
         var vault = _cluster.NewVault(
             [.. ReadersOfRegions(), ("Pim__Vault__Azure__ContainerUri", Signed(Vault, BlobContainerSasPermissions.Read | BlobContainerSasPermissions.List | BlobContainerSasPermissions.Create))]);
+        vault.Set("Pim__Vault__RecoveryKeys__0", NodeProcess.RecoveryKey);
         await vault.StartAsync();
         return vault;
     }
@@ -273,7 +274,8 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
 
     // The settings of silos, and a credential that reads the vault, as in the shell of an operator.
     private NodeProcess NewRestore() => _cluster.NewRestore(
-        command: null, ("Pim__Vault__Azure__ContainerUri", Signed(Vault, BlobContainerSasPermissions.Read | BlobContainerSasPermissions.List)));
+        command: null, ("Pim__Vault__Azure__ContainerUri", Signed(Vault, BlobContainerSasPermissions.Read | BlobContainerSasPermissions.List)),
+        ("Pim__Vault__RecoveryKeys__0", NodeProcess.RecoveryKey));
 
     private async Task<ProgramResult> PimAsync(params string[] arguments)
     {
