@@ -5,6 +5,7 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Security.Actions;
 
 namespace OrleansPim.Silo.AdminApi;
 
@@ -62,7 +63,7 @@ internal sealed partial class ProblemFilter(Readiness readiness, ILogger<Problem
             Problem(StatusCodes.Status412PreconditionFailed, exception),
         InvalidException { Reason: InvalidReason.HistoryReadLimit } => Unavailable(context, exception.Message),
         InvalidException => Problem(StatusCodes.Status400BadRequest, exception),
-        UnavailableException or ConflictException => Unavailable(context, exception.Message),
+        UnavailableException or ConflictException => Unavailable(context, exception.Message, PimOutcomes.RefusalOf(exception)),
         UnknownOutcomeException => Unavailable(
             context, $"The outcome is unknown: check whether the action took effect before you retry. {exception.Message}"),
         _ => Problem(StatusCodes.Status500InternalServerError, exception),
@@ -71,10 +72,13 @@ internal sealed partial class ProblemFilter(Readiness readiness, ILogger<Problem
     private static ProblemHttpResult Problem(int status, Exception exception) =>
         TypedResults.Problem(exception.Message, statusCode: status);
 
-    private static ProblemHttpResult Unavailable(HttpContext context, string detail)
+    private static ProblemHttpResult Unavailable(HttpContext context, string detail, AccountRefusal? refusal = null)
     {
         context.Response.Headers[HeaderNames.RetryAfter] = RetryAfterSeconds.ToString(System.Globalization.CultureInfo.InvariantCulture);
-        return TypedResults.Problem(detail, statusCode: StatusCodes.Status503ServiceUnavailable);
+        var problem = TypedResults.Problem(detail, statusCode: StatusCodes.Status503ServiceUnavailable);
+        if (refusal is { } reason)
+            problem.ProblemDetails.Extensions[AdminActions.ReasonMember] = reason.ToString();
+        return problem;
     }
 
     [LoggerMessage(5190, LogLevel.Error, "An admin request failed because a local file could not be read or saved. Check the disk.")]

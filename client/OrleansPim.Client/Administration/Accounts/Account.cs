@@ -13,4 +13,8 @@ namespace OrleansPim.Client.Administration;
 /// <param name="IsOnHold">Whether the account was created after a loss, and waits for the data of its devices.</param>
 public sealed record Account(
     string Id, string Number, AccountStatus Status, DateTimeOffset CreatedAt, AccountPlan Plan, long UsedBytes, AccountSuspension? Suspension,
-    AccountDeletion? Deletion, bool IsRecycled, bool IsOnHold);
+    AccountDeletion? Deletion, bool IsRecycled, bool IsOnHold)
+{
+    /// <summary>Whether the devices get no listings after a restore or a recovery, until the owner confirms that their data is saved.</summary>
+    public bool AreListingsPaused { get; init; }
+}

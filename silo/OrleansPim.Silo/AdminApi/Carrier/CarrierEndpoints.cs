@@ -189,7 +189,10 @@ internal static class CarrierEndpoints
 
     private static Account ToAccount(SubscriberInfo info) => new(
         info.Id.Value, RecycledNumbers.NumberOf(info), info.Status, info.CreatedAt, info.Plan ?? AccountPlan.Default, info.Bytes, info.Suspension,
-        info.DeletedAt is { } at ? new AccountDeletion(at, at + AccountRemoval.Grace) : null, info.IsRecycled, info.AwaitsData);
+        info.DeletedAt is { } at ? new AccountDeletion(at, at + AccountRemoval.Grace) : null, info.IsRecycled, info.AwaitsData)
+    {
+        AreListingsPaused = info.ListingPause is not null,
+    };
 
     public static IResult? RefuseDeleted(SubscriberInfo account) => account.DeletedAt is null ? null : Refuse(
         "deleted", $"The account {account.Id} is deleted.{(account.IsRecycled ? " Its number has a new owner with another id: see /admin/v1/numbers." : "")}");

@@ -18,6 +18,7 @@ internal static class CarrierFields
         ["Account.deletion"] = "The deletion, or null if the account is not deleted.",
         ["Account.isRecycled"] = "Whether the number has passed to another account. The field number then shows the former one.",
         ["Account.isOnHold"] = "Whether the account was created after a loss, and waits for the data of its devices.",
+        ["Account.areListingsPaused"] = "Whether the devices get no listings after a restore or a recovery, until the owner confirms that their data is saved.",
         ["AccountDeletion.at"] = "When the account was deleted.",
         ["AccountDeletion.goneAt"] = "Until when the account can return. After that it is erased.",
         ["AccountPlan.name"] = "The carrier's label, in 1 to 32 printable ASCII characters. The service only stores it.",
@@ -35,7 +36,7 @@ internal static class CarrierFields
         ["Problem.status"] = "The HTTP status.",
         ["Problem.detail"] = "The message for a person.",
         ["Problem.reason"] =
-            "The cause, if the status has several: deleted, notDeleted, inUse, numberTaken, numberChanged, suspendedByPerson or shareExceeded.",
+            "The cause, if the status has several: deleted, notDeleted, inUse, numberTaken, numberChanged, suspendedByPerson, shareExceeded or OnHold.",
         ["ProgramShare.accounts"] = "How many accounts the program may suspend, delete or downgrade within 24 hours.",
         ["ProgramShare.used"] = "How many accounts count towards the share now.",
         ["ProvisionedAccount.account"] = "The account.",

@@ -129,8 +129,12 @@ public sealed class AccountSafeguardTests
         await using var node = new RunningNode();
         await node.InitializeAsync();
         var (store, phone) = (node.Node.Services.GetRequiredService<SuspensionStore>(), await CommandLine.AddPhoneAsync(node, "ann"));
+        using var http = new HttpClient { BaseAddress = node.Administration };
+        var carrier = new CarrierClient(http, node.Token);
+        Assert.False((await carrier.GetAsync("ann", Stop)).AreListingsPaused);
         (await CommandLine.RunAsync(node, "recover", "begin")).Succeeded();
         await Eventually.HoldsAsync("the account is on hold", async () => (await phone.SyncAsync(phone.Contacts, string.Empty)).Code == 503);
+        Assert.Equal("OnHold", (await Assert.ThrowsAsync<AdministrationException>(() => carrier.GetAsync("ann", Stop))).Reason);
 
         (await CommandLine.RunAsync(node, "suspension", "add", "ann")).Succeeded();
 
@@ -139,6 +143,7 @@ public sealed class AccountSafeguardTests
         await node.Node.Services.GetRequiredService<AccountControl>().RunAsync(Stop);
         await Eventually.HoldsAsync("the list is empty", async () => await store.ReadAsync(Stop) is []);
         Assert.Matches("Suspended .* by admin.token", (await CommandLine.RunAsync(node, "subscriber", "show", "ann")).Output);
+        Assert.True((await carrier.GetAsync("ann", Stop)).AreListingsPaused);
     }
 
     [Fact, Trait("Category", "Slow")]
