@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansPim.Client;
 using OrleansPim.Contracts.Changes;
@@ -188,21 +189,45 @@ public sealed class DeletionMessageTests(AccountHost host)
     }
 
     [Fact]
-    public async Task Gateway_that_stops_right_after_a_wipe_still_sends_the_mail()
+    public async Task Gateway_that_stops_right_after_a_wipe_sends_the_mail_or_logs_why_it_could_not()
     {
         var phone = await NewPhoneAsync(new SubscriberProfile { Email = "stop@example.org" }, CollectionId.Contacts, Many);
         var device = new DeviceId("phone");
         Change[] all = [.. Enumerable.Range(0, Many).Select(number => new DeleteItem { Collection = CollectionId.Contacts, Name = new ItemName($"{number}") })];
         await host.Of(phone).ChangeAsync(device, all, Stop);
-        var recent = new RecentDeletions(Options.Create(new GatewayOptions()), new TestClock());
-        using var messenger = ActivatorUtilities.CreateInstance<DeletionMessenger>(host.Services, recent, new PendingMessages());
-        await messenger.StartAsync(Stop);
-        recent.Note(phone.Subscriber, device);
+        using var shutdown = new CancellationTokenSource();
 
-        await messenger.StopAsync(Stop);
+        var refused = await StopAsync(() => throw new InvalidException(InvalidReason.HistoryReadLimit, "Injected."), Stop);
+        var interrupted = await StopAsync(shutdown.CancelAsync, shutdown.Token);
+        var sent = await StopAsync(() => Task.CompletedTask, Stop);
 
+        Assert.Contains("stopped while the account was unavailable", Assert.Single(refused), StringComparison.Ordinal);
+        Assert.Contains("stopped while it was sending", Assert.Single(interrupted), StringComparison.Ordinal);
+        Assert.Empty(sent);
         var mail = await host.ReadNoticeAsync();
         Assert.Equal(("stop@example.org", "A device deleted 25 contacts"), (mail.To.Mailboxes.Single().Address, mail.Subject));
+
+        async Task<IReadOnlyList<string>> StopAsync(Func<Task> beforeRead, CancellationToken cancellationToken)
+        {
+            using var log = new GatewayLog();
+            using var loggers = new LoggerFactory([log]);
+            var recent = new RecentDeletions(Options.Create(new GatewayOptions()), new TestClock());
+            using var messenger = ActivatorUtilities.CreateInstance<DeletionMessenger>(
+                host.Services, recent, new PendingMessages(), loggers.CreateLogger<DeletionMessenger>());
+            await messenger.StartAsync(Stop);
+            recent.Note(phone.Subscriber, device);
+            host.BeforeCall = call => call.MethodName == nameof(ISubscriberGrain.GetInfoAsync) ? beforeRead() : Task.CompletedTask;
+            try
+            {
+                await messenger.StopAsync(cancellationToken);
+            }
+            finally
+            {
+                host.BeforeCall = null;
+            }
+
+            return log.Lines;
+        }
     }
 
     [Fact]
