@@ -56,7 +56,8 @@ secrets:
   pruner: orleanspim-vault-pruner
   prunerCredentials: orleanspim-vault-pruner-credentials
 
-# Mutual TLS between silos and gateways. `false` states that a service mesh provides it. A running cluster cannot switch.
+# Mutual TLS between silos and gateways, and TLS for operators' tokens. `false` states that a service mesh provides both, also in the vault's namespace.
+# A running cluster cannot switch.
 mutualTls: true
 
 ingress:

@@ -176,7 +176,7 @@ store_certificates() {
     namespace=$cluster_namespace own=$folder/cluster
     if $renews_certificate || ! exists secret orleanspim-cluster-certificate; then
         mkdir -p "$own"
-        output=$(sh "$here/../mutual-tls/new-certificates.sh" "$own" 2>&1) || fail "$output"
+        output=$(sh "$here/../mutual-tls/new-certificates.sh" "$own" "$namespace" 2>&1) || fail "$output"
         store "$namespace" generic orleanspim-cluster-certificate --from-file "$own/tls.crt" --from-file "$own/tls.key" --from-file "$own/ca.crt"
     fi
     [ ! -e "$folder/tls.crt" ] || store "$namespace" tls orleanspim-tls --cert "$folder/tls.crt" --key "$folder/tls.key"

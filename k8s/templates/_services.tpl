@@ -1,5 +1,6 @@
 {{/* Both take `pods`, the pods' name label, and `namespace`. */}}
 
+{{/* Also takes `hasTls`. */}}
 {{- define "orleanspim.adminService" -}}
 apiVersion: v1
 kind: Service
@@ -15,6 +16,10 @@ spec:
     - name: admin
       port: 8081
       targetPort: admin
+    {{- if .hasTls }}
+    - name: admin-tls
+      port: 8443
+    {{- end }}
 {{- end }}
 
 {{/* Also takes `name`. */}}

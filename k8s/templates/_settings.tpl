@@ -98,21 +98,25 @@ data:
 {{- end }}
 {{- end }}
 
+{{/* The stated version lets an image of 0.7.0 ignore the settings that it lacks. Takes the root context. */}}
 {{- define "orleanspim.commonSettings" -}}
 Pim__DataPath: /tmp/data
 Pim__Admin__Url: http://0.0.0.0:8081
+Pim__SettingsVersion: 0.8.0
 Logging__Console__FormatterName: pim-json
+{{- if .Values.mutualTls }}
+Pim__TokensNeedTls: "true"
+{{- end }}
 {{- end }}
 
 {{- define "orleanspim.clusterId" -}}
 {{ .Values.clusterId | default (trimPrefix "orleanspim-" .Release.Namespace) | quote }}
 {{- end }}
 
-{{/* Without certificates, silos and gateways start only with this statement. The stated version lets an image of 0.7.0 ignore it. */}}
+{{/* Without certificates, silos and gateways start only with this statement. */}}
 {{- define "orleanspim.meshSettings" -}}
 {{- if not .Values.mutualTls }}
 Pim__Silo__MeshProvidesMtls: "true"
-Pim__SettingsVersion: 0.8.0
 {{- end }}
 {{- end }}
 
@@ -124,10 +128,13 @@ Pim__Gateway__Proxies__{{ $index }}: {{ quote $network }}
 
 {{/* The settings of a process with the regions of one role, which is `silo` or `collector`. Takes `root` and `role`. */}}
 {{- define "orleanspim.siloSettings" -}}
-{{ include "orleanspim.commonSettings" . }}
+{{ include "orleanspim.commonSettings" .root }}
 Pim__Cluster__Id: {{ include "orleanspim.clusterId" .root }}
 Pim__Silo__Port: "11111"
 Pim__Silo__GatewayPort: "30000"
+{{- if .root.Values.mutualTls }}
+Pim__Silo__AdminTlsPort: "8443"
+{{- end }}
 {{- include "orleanspim.meshSettings" .root }}
 AZURE_TOKEN_CREDENTIALS: prod
 {{- if .root.Values.vault.enabled }}

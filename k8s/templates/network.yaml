@@ -93,6 +93,10 @@ spec:
       ports:
         - port: 8081
           protocol: TCP
+        {{- if .Values.mutualTls }}
+        - port: 8443
+          protocol: TCP
+        {{- end }}
   egress:
     - to:
         - podSelector:

@@ -19,5 +19,5 @@ spec:
       port: 30000
       targetPort: orleans
 ---
-{{ include "orleanspim.adminService" (dict "pods" "silo" "namespace" .Release.Namespace) }}
+{{ include "orleanspim.adminService" (dict "pods" "silo" "namespace" .Release.Namespace "hasTls" .Values.mutualTls) }}
 {{- end }}

@@ -1,4 +1,5 @@
 # `helm test` stores and reads a contact through the gateways' Service.
+{{- $hasTls := and .Values.mutualTls (not .Values.trial.enabled) }}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -18,7 +19,11 @@ spec:
   containers:
     - name: pim
       command: [dotnet, /app/pim/pim.dll]
+      {{- if $hasTls }}
+      args: [smoke-test, "http://orleanspim-gateway", --url, "https://orleanspim-admin:8443", --ca-file, /certificates/ca.crt]
+      {{- else }}
       args: [smoke-test, "http://orleanspim-gateway", --url, "http://orleanspim-admin:8081"]
+      {{- end }}
       {{- if .Values.trial.enabled }}
       {{- include "orleanspim.trialContainer" . | nindent 6 }}
       {{- else }}
@@ -37,8 +42,17 @@ spec:
           memory: 512Mi
       {{- include "orleanspim.containerSecurity" . | nindent 6 }}
       {{- end }}
+  {{- if $hasTls }}
+      volumeMounts: {{- include "orleanspim.certificateMount" . | nindent 8 }}
+  volumes:
+    - name: cluster-certificate
+      secret:
+        secretName: {{ .Values.secrets.clusterCertificate }}
+        items:
+          - {key: ca.crt, path: ca.crt}
+  {{- end }}
 {{- if not .Values.trial.enabled }}
-{{- range $pods, $port := dict "silo" 8081 "gateway" 8080 }}
+{{- range $pods, $port := dict "silo" (ternary 8443 8081 $hasTls) "gateway" 8080 }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -89,7 +89,12 @@ only_the_emulator_fails_the_check() {
 
 add_subscribers() {
     seq --format 's%g' 4 >ids
-    PIM_ADMIN_URL=http://$(service admin):8081 PIM_ADMIN_TOKEN=$(sed -n 's/^Pim__Admin__Token=//p' pim/silo.secrets) \
+    prints 403 curl --silent --output /dev/null --write-out '%{http_code}' "http://$(service admin):8081/admin/regions"
+    kubectl --namespace orleanspim-east port-forward service/orleanspim-admin 18081:8081 &
+    forwarder=$!
+    trap 'kill $forwarder' EXIT
+    await 30 curl --silent --fail http://127.0.0.1:18081/health/live
+    PIM_ADMIN_URL=http://127.0.0.1:18081 PIM_ADMIN_TOKEN=$(sed -n 's/^Pim__Admin__Token=//p' pim/silo.secrets) \
         dotnet "$REPO/client/OrleansPim.Cli/$BUILD/pim.dll" subscriber add --from ids --passwords passwords.csv
 }
 
@@ -205,7 +210,7 @@ require 'first start: regions, silos, gateways, the first collection and the fir
 check 'first start: no process reports lost regions' no_false_alarm_is_logged
 check 'first start: with two owners, pim check fails only for the emulated storage' only_the_emulator_fails_the_check
 check 'helm test stores a contact through the network policies' helm test orleanspim --namespace orleanspim-east --logs
-require 'subscribers are added through the admin Service' add_subscribers
+require 'subscribers are added through a port-forward, and the pod network gets no plain admin API' add_subscribers
 check "pim status shows the pods' addresses" status_shows_pod_addresses
 check 'silos and gateways reach mail servers and public HTTPS; other ports and private HTTPS stay closed' outbound_traffic
 check 'the collector is scraped and reaches the vault, but is in no budget and no Service' under_load collector_is_no_replica

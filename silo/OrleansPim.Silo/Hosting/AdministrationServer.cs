@@ -100,13 +100,15 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.AddServerHeader = false);
         BoundedTransport.AddTo(builder.Services, _ => OpenFileLimit.OfProcess.AdminConnections);
-        if (options.Value.Certificate.IsSet)
+        string[] urls = settings.AdminTlsUrl is { } second ? [options.Value.Url, second] : [options.Value.Url];
+        if (options.Value.Certificate.IsSet || urls.Length > 1)
         {
+            var purpose = options.Value.Certificate.IsSet ? CertificateUse.Administration : CertificateUse.Cluster;
             builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
-                kestrel.UseCertificate(() => node.GetRequiredService<CertificateWatch>().Find(CertificateUse.Administration)));
+                kestrel.UseCertificate(() => node.GetRequiredService<CertificateWatch>().Find(purpose)));
         }
 
-        builder.WebHost.UseUrls(options.Value.Url);
+        builder.WebHost.UseUrls(urls);
         builder.Services.AddRouting();
         builder.Services.AddProblemDetails();
 
@@ -167,6 +169,8 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         var application = builder.Build();
         application.UseExceptionHandler();
         application.UseStatusCodePages();
+        if (settings.Node.TokensNeedTls)
+            application.Use(next => context => PlainHttpGuard.InvokeAsync(context, next));
         application.UseWhen(
             context => context.Request.Path.StartsWithSegments("/admin"),
             branch => branch.Use(next => context => gate.InvokeAsync(context, next)));

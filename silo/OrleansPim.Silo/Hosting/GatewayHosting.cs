@@ -19,6 +19,8 @@ internal static class GatewayHosting
     {
         if (!settings.Node.Role.RunsOnce())
             ListenPort.Try("Pim:Admin:Url", settings.Administration.Url);
+        if (settings.AdminTlsUrl is { } url)
+            ListenPort.Try("Pim:Silo:AdminTlsPort", url);
         if (!settings.Node.Role.ServesPhones())
         {
             builder.Services.AddSingleton<IServer, NoListener>();

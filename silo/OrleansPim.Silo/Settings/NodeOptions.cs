@@ -16,6 +16,10 @@ internal sealed class NodeOptions
     [RegularExpression(@"[0-9]{1,4}(\.[0-9]{1,4}){2}", ErrorMessage = "Pim:SettingsVersion must be a version of three numbers, such as 1.2.0.")]
     public string? SettingsVersion { get; set; }
 
+    /// <summary>Whether the admin API and the desk refuse plain HTTP from the network; default false.</summary>
+    /// <remarks>It is not in <c>Pim:Admin</c>, where a process that was rolled back would refuse it.</remarks>
+    public bool TokensNeedTls { get; set; }
+
     /// <summary>The folder for all persistent files; relative to the current directory, default <c>data</c>.</summary>
     [Required(ErrorMessage = "Pim:DataPath must name a folder.")]
     public string DataPath { get; set; } = "data";

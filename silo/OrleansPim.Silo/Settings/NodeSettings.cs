@@ -141,6 +141,10 @@ internal sealed record NodeSettings(
     /// <summary>Whether silos and gateways use mutual TLS.</summary>
     public bool UsesClusterTls => Node.Role is NodeRole.Silo or NodeRole.Gateway && Cluster.Certificate.IsSet;
 
+    /// <summary>The admin listener's second URL; <see langword="null"/> if it has none. Jobs share a silo's settings, but not its certificate.</summary>
+    public string? AdminTlsUrl =>
+        Node.Role == NodeRole.Silo && UsesClusterTls && Silo.AdminTlsPort is { } port ? $"https://{new Uri(Administration.Url).Host}:{port}" : null;
+
     /// <summary>The certificates that this process needs.</summary>
     public IEnumerable<CertificateUse> Certificates
     {
@@ -205,6 +209,8 @@ internal sealed record NodeSettings(
             yield return ("Pim:Gateway:Url", new Uri(Gateway.Url).Port);
         if (!Node.Role.RunsOnce())
             yield return ("Pim:Admin:Url", new Uri(Administration.Url).Port);
+        if (AdminTlsUrl is { } url)
+            yield return ("Pim:Silo:AdminTlsPort", new Uri(url).Port);
         if (Node.Role.HoldsLedgers())
         {
             yield return ("Pim:Silo:Port", Silo.Port);

@@ -18,6 +18,10 @@ internal sealed class SiloEndpointOptions
     /// <remarks>It is not in <c>Pim:Cluster</c>, where a process that was rolled back would refuse it.</remarks>
     public bool MeshProvidesMtls { get; set; }
 
+    /// <summary>A second port of the admin listener, on which a silo with mTLS presents that certificate; 1 to 65535, default none.</summary>
+    [Between(1, 65_535, ErrorMessage = "Pim:Silo:AdminTlsPort must be 1 to 65535.")]
+    public int? AdminTlsPort { get; set; }
+
     /// <summary>For other silos; 1 to 65535, default 11111. 0 takes any free port.</summary>
     [Port(ErrorMessage = "Pim:Silo:Port must be 0 to 65535.")]
     public int Port { get; set; } = 11_111;

@@ -34,6 +34,21 @@ public sealed class ChartSettingsTests : IDisposable
         Assert.False(Read("gateway", maps["gateway"]).KnowsRegions);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Tokens_need_tls_unless_a_mesh_provides_it(bool mutualTls)
+    {
+        var objects = Manifests.Read(await Helm.RenderAsync("mixed", mutualTls ? "monitoring.enabled=false" : "monitoring.enabled=false,mutualTls=false"));
+
+        var listeners = objects.OfType<V1ConfigMap>().Where(map => map.Data.ContainsKey("Pim__Admin__Url")).ToDictionary(map => map.Name(), map => map.Data);
+        Assert.All(listeners.Values, settings => Assert.Equal(mutualTls, settings.ContainsKey("Pim__TokensNeedTls")));
+        Assert.Equal(mutualTls, listeners["orleanspim-silo"].Contains(new("Pim__Silo__AdminTlsPort", "8443")));
+        var service = objects.OfType<V1Service>().Single(service => service.Name() == "orleanspim-admin");
+        Assert.Equal(mutualTls, service.Spec.Ports.Any(port => port.Port == 8443));
+        var policy = objects.OfType<V1NetworkPolicy>().Single(policy => policy.Name() == "orleanspim-silo");
+        Assert.Equal(mutualTls, policy.Spec.Ingress.SelectMany(rule => rule.Ports).Any(port => port.Port.Value == "8443"));
+        Assert.Equal(mutualTls, objects.OfType<V1Pod>().Single().Spec.Containers[0].Args.Contains("https://orleanspim-admin:8443"));
+    }
+
     [Theory, InlineData("azure"), InlineData("s3")]
     public async Task No_identity_is_in_the_settings_of_two_roles(string example)
     {

@@ -30,9 +30,17 @@ internal sealed record ProcessFacts(NodeSettings Settings, bool AllowsFaults, st
         }
         : Fail("The gateway serves plain HTTP, and no proxy is configured.");
 
-    public CheckFinding CheckAdminPort() => new Uri(Settings.Administration.Url).IsLoopback
-        ? Pass("The admin port listens only on loopback.")
-        : Unverified($"The admin port listens on the network, {(Settings.Administration.Certificate.IsSet ? "with" : "without")} TLS.");
+    public CheckFinding CheckAdminPort()
+    {
+        if (new Uri(Settings.Administration.Url).IsLoopback)
+            return Pass("The admin port listens only on loopback.");
+        if (!Settings.Administration.Certificate.IsSet && !Settings.Node.TokensNeedTls)
+            return Unverified("The admin port listens on the network, without TLS.");
+        return Unverified("The admin port listens on the network, and takes tokens from it only with TLS.") with
+        {
+            Step = "Check that only operators, silos and Prometheus can reach it.",
+        };
+    }
 
     // The key has at least 256 random bits, so its hash reveals nothing.
     public CheckFinding? CheckSyncTokenKey() => SyncTokenKey is null ? null : Pass("The key is the same.") with

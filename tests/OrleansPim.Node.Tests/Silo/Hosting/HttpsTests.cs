@@ -1,7 +1,10 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Clustering.Hosting;
+using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.TestKit.Network;
 using OrleansPim.Tests.Cli;
@@ -43,6 +46,59 @@ public sealed class HttpsTests
         Assert.Contains("--ca-file", distrusting.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Silo_takes_tokens_only_by_tls_or_from_its_own_machine_and_still_answers_probes()
+    {
+        const string Secret = "a-secret-of-more-than-thirty-two-characters";
+        using var authority = new TestAuthority();
+        var path = authority.Issue("silo");
+        var tlsPort = FreePort.Take();
+        await using var template = new RunningNode { MoreArguments = [$"--Pim:Admin:Token={Secret}", $"--Pim:Replication:RecordKeys:0={Secret}"] };
+        Assert.Equal(0, await NodeProgram.RunAsync([.. template.Arguments, "--Pim:Role=init"], TextWriter.Null, TextWriter.Null));
+        string[] arguments =
+        [
+            .. template.Arguments, "--Pim:Role=silo", "--Pim:TokensNeedTls=true", $"--Pim:Silo:AdminTlsPort={tlsPort}",
+            $"--Pim:Cluster:Certificate:Path={Path.ChangeExtension(path, "pfx")}", $"--Pim:Cluster:Certificate:AuthorityPath={authority.RootPath}",
+        ];
+        await using var silo = PimNode.Build(arguments, TextWriter.Null);
+        await silo.StartAsync(Stop);
+        var plain = silo.AdministrationAddress;
+        var secure = new Uri($"https://127.0.0.1:{tlsPort}");
+
+        Assert.Equal(403, await GetAsync("127.0.0.2", plain, "/admin/regions"));
+        Assert.Equal(403, await GetAsync("127.0.0.2", plain, "/desk"));
+        Assert.Equal(200, await GetAsync("127.0.0.2", plain, "/health/live"));
+        Assert.Equal(200, await GetAsync("127.0.0.2", plain, "/metrics"));
+        Assert.Equal(200, await GetAsync("127.0.0.2", secure, "/admin/regions"));
+        Assert.Equal(200, await GetAsync("127.0.0.1", plain, "/admin/regions"));
+        await silo.StopAsync(Stop);
+
+        async Task<int> GetAsync(string source, Uri server, string route)
+        {
+            using var http = new HttpClient(new SocketsHttpHandler
+            {
+                SslOptions = { CertificateChainPolicy = Trust(authority) },
+                ConnectCallback = async (context, cancellationToken) =>
+                {
+                    var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+                    socket.Bind(new IPEndPoint(IPAddress.Parse(source), 0));
+                    await socket.ConnectAsync(context.DnsEndPoint, cancellationToken);
+                    return new NetworkStream(socket, ownsSocket: true);
+                },
+            });
+            http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", Secret);
+            using var answer = await http.GetAsync(new Uri(server, route), Stop);
+            return (int)answer.StatusCode;
+        }
+    }
+
+    private static X509ChainPolicy Trust(TestAuthority authority) => new()
+    {
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        RevocationMode = X509RevocationMode.NoCheck,
+        CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(authority.RootPath) },
+    };
+
     private static async Task<string?> AskAsync(Uri address, TestAuthority authority, Version version)
     {
         string? seen = null;
@@ -50,12 +106,7 @@ public sealed class HttpsTests
         {
             SslOptions =
             {
-                CertificateChainPolicy = new X509ChainPolicy
-                {
-                    TrustMode = X509ChainTrustMode.CustomRootTrust,
-                    RevocationMode = X509RevocationMode.NoCheck,
-                    CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(authority.RootPath) },
-                },
+                CertificateChainPolicy = Trust(authority),
                 RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
                 {
                     seen = ((X509Certificate2?)certificate)?.Thumbprint;
