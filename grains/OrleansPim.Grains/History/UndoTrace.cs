@@ -43,11 +43,28 @@ internal sealed class UndoTrace(UndoRequest request)
     private readonly Dictionary<RestoreDifference, (StoredVersion? Before, StoredVersion? After, DateTimeOffset At)> _returned = [];
     private readonly Dictionary<RestoreDifference, RestoreDifference> _movedReturns = [];
 
+    /// <summary>What became of the added and the restored photos. It also needs the later entries if <see cref="NeedsTrail"/>.</summary>
+    public PhotoTrail Trail { get; } = new();
+
     private IEnumerable<KeyValuePair<RestoreDifference, StoredVersion>> Moved => _origins.Where(origin => origin.Key != origin.Value.Place);
+
+    // Going back in time covers all later entries, and the repair of a mass deletion has FollowReturns.
+    private bool UsesTrail => request is { GoesBackInTime: false, Deletions: null };
+
+    private IEnumerable<StoredVersion> AddedPhotos =>
+        _notes.Values.Where(note => note is { Before: null, After.Item: { } item } && _photos.HasAdded(item)).Select(note => note.After!);
+
+    private IEnumerable<StoredVersion> DeletedPhotos => _notes.Values.Where(note => note is { Before.Kind: ItemKind.Photo, After: null })
+        .Select(note => note.Before!).Concat(_buried).Where(photo => _photos.HasRemoved(photo.Item!));
+
+    /// <summary>Whether the plan depends on what became of photos after the chosen changes.</summary>
+    public bool NeedsTrail(SubscriberState now) => UsesTrail && (DeletedPhotos.Any() || AddedPhotos.Any(photo => At(now, photo.Place) is null));
 
     /// <exception cref="InvalidException">The chosen entries exceed the <see cref="ReplayBudget"/>.</exception>
     public void Follow(EntryChanges entry)
     {
+        if (UsesTrail)
+            Trail.Follow(entry.Entry);
         if (request.Deletions is not null)
             _moves.Follow(entry.Before, entry.After);
         if (request.Deletions is not null && _notes.Count + _returned.Count > 0 && _returnsBudget.TrySpend(entry))
@@ -66,6 +83,7 @@ internal sealed class UndoTrace(UndoRequest request)
         var changes = listed.Concat(entry.ListImportLog());
         foreach (var change in changes.Where(change => IsChosen(change) && (request.Deletions?.Any(one => IsPartOf(one, entry, change)) ?? true)))
         {
+            Trail.Start(change);
             var isMove = change.Kind == ChangeKind.Moved;
             if (change.Before is { Place: var from })
             {
@@ -105,6 +123,7 @@ internal sealed class UndoTrace(UndoRequest request)
     public UndoPlan Plan(SubscriberState now)
     {
         KeepLaterRecords(now);
+        var returned = ForgetReturnedPhotos(now);
         var open = _notes.Where(note => !Holds(note.Key, note.Value.Before)).ToList();
         var steps = open.Where(note => request.Overwrites || Holds(note.Key, note.Value.After))
             .ToDictionary(note => note.Key, note => note.Value.Before);
@@ -118,7 +137,7 @@ internal sealed class UndoTrace(UndoRequest request)
         // A moved item that stays at its destination counts once. Its empty source does not count.
         left.ExceptWith([.. Moved.Where(move => left.Contains(move.Key) && At(now, move.Value.Place) is null).Select(move => move.Value.Place)]);
         if (!request.GoesBackInTime)
-            left.UnionWith(FindRenamed(now));
+            left.UnionWith(FindRenamed(now).Concat(returned));
         if (request.Except is { Count: > 0 } deselected)
             LeaveOutDeselected(now, steps, [.. deselected]);
         LeaveOutCollectionsInUse(now, steps);
@@ -147,8 +166,33 @@ internal sealed class UndoTrace(UndoRequest request)
     // A noted place has its own step, or is left out already.
     private IEnumerable<RestoreDifference> FindRenamed(SubscriberState now)
     {
-        var added = _notes.Values.Where(note => note is { Before: null, After.Item: { } item } && _photos.HasAdded(item)).Select(note => note.After!);
-        return RenamedPhotos.Find(now, added).Where(place => !_notes.ContainsKey(place));
+        var added = AddedPhotos.ToList();
+        return RenamedPhotos.Find(now, added).Union(Trail.FindMoved(now, added)).Where(place => !_notes.ContainsKey(place));
+    }
+
+    /// <summary>Drops the notes of deleted photos that were restored and then renamed, moved or edited, so that they do not return twice.</summary>
+    /// <returns>Their present places.</returns>
+    private List<RestoreDifference> ForgetReturnedPhotos(SubscriberState now)
+    {
+        if (request.Overwrites)
+            return [];
+
+        // If the chosen changes put something into the present place, their undo may remove it.
+        var returned = Trail.FindReturned(DeletedPhotos.Where(photo => !IsRecognized(photo)))
+            .Where(found => _notes.GetValueOrDefault(found.Place).After is null).ToList();
+        var photos = new HashSet<StoredVersion>(returned.Select(found => found.Photo), ReferenceEqualityComparer.Instance);
+        _buried.RemoveAll(photos.Contains);
+        foreach (var photo in photos.Where(photo => ReferenceEquals(_notes.GetValueOrDefault(photo.Place).Before, photo)))
+        {
+            _notes.Remove(photo.Place);
+            _origins.Remove(photo.Place);
+        }
+
+        return returned.ConvertAll(found => found.Place);
+
+        // The plan finds a photo in its own place, or beside the one that has its name.
+        bool IsRecognized(StoredVersion photo) => At(now, photo.Place) is not null
+            && PhotoNames.FindCopy(now.FindCollection(photo.Place.Collection)!.Items, photo.Item!.Name, ItemTag.Of(photo.Item)) is not null;
     }
 
     /// <summary>Restates a change as one of the present version, if later changes were only to other <see cref="ItemRecords"/> or albums.</summary>

@@ -153,7 +153,12 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         var trace = new UndoTrace(request);
         var last = share is null ? Math.Min(request.Spans.Max(span => span.Last), now.Sequence) : now.Sequence;
         await EntryWalk.RunAsync(ledger, first - 1, last, Follow, cancellationToken);
+        if (last < now.Sequence && trace.NeedsTrail(now))
+            await HistoryGap.ExplainAsync(ledger, FollowPhotosAsync, cancellationToken);
         return trace.Plan(now);
+
+        Task<PhotoTrail> FollowPhotosAsync() =>
+            ledger.AggregateAsync(last, now.Sequence, DateTimeOffset.MinValue, trace.Trail, static (trail, entry) => trail.Follow(entry), cancellationToken);
 
         void Follow(EntryChanges entry)
         {

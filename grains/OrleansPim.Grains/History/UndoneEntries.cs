@@ -9,6 +9,7 @@ namespace OrleansPim.Grains.History;
 internal sealed class UndoneEntries(SubscriberState past)
 {
     private readonly PhotoBalance _photos = new();
+    private readonly PhotoTrail _trail = new();
     private readonly HashSet<RestoreDifference> _places = [];
     private readonly Dictionary<RestoreDifference, StoredVersion> _added = [];
     private ILookup<ItemTag, RestoreDifference>? _homes;
@@ -29,6 +30,7 @@ internal sealed class UndoneEntries(SubscriberState past)
 
         SubscriberState Follow(SubscriberState before, Entry entry)
         {
+            undone._trail.Follow(entry);
             if (!entries.Contains(entry.Sequence))
                 return before.Apply(entry);
             var changes = new EntryChanges(before, entry);
@@ -45,8 +47,8 @@ internal sealed class UndoneEntries(SubscriberState past)
     /// <param name="isOpen">Whether the undo was to empty a place, and has not written to it.</param>
     public IEnumerable<RestoreDifference> FindRenamed(SubscriberState now, Func<RestoreDifference, bool> isOpen)
     {
-        var added = _added.Values.Where(photo => isOpen(photo.Place) && _photos.HasAdded(photo.Item!));
-        return RenamedPhotos.Find(now, added).Where(place => !_places.Contains(place));
+        var added = _added.Values.Where(photo => isOpen(photo.Place) && _photos.HasAdded(photo.Item!)).ToList();
+        return RenamedPhotos.Find(now, added).Union(_trail.FindMoved(now, added)).Where(place => !_places.Contains(place));
     }
 
     /// <summary>Whether the entries added a photo, or only moved it and it is back in its earlier place.</summary>
@@ -66,6 +68,7 @@ internal sealed class UndoneEntries(SubscriberState past)
         _places.UnionWith(versions.Where(version => version?.Item is not null).Select(version => version!.Place));
         foreach (var change in changes)
         {
+            _trail.Start(change);
             if (change.Before is { } before)
                 _added.Remove(before.Place);
             if (change.After is { Kind: ItemKind.Photo } after)

@@ -44,10 +44,11 @@ internal static class PhotoNames
     {
         if (folder.Find(name) is { } own && ItemTag.Of(own) == tag)
             return own;
-        var second = Of(name, 2);
-        var prefix = second[..(second.LastIndexOf(" (2)", StringComparison.Ordinal) + " (".Length)];
-        return StartingWith(folder, prefix).FirstOrDefault(file => ItemTag.Of(file) == tag);
+        return StartingWith(folder, NumberedPrefixOf(name)).FirstOrDefault(file => ItemTag.Of(file) == tag);
     }
+
+    /// <summary>Whether a name is a file's own, or one of its numbered forms.</summary>
+    public static bool IsFormOf(string name, string own) => name == own || name.StartsWith(NumberedPrefixOf(own), StringComparison.Ordinal);
 
     /// <summary>Finds the other file of a Live Photo.</summary>
     public static StoredItem? FindCompanion(ItemIndex folder, StoredItem file)
@@ -71,6 +72,12 @@ internal static class PhotoNames
 
     /// <summary>The difference of two capture times; <see langword="null"/> if one is unknown.</summary>
     public static TimeSpan? FindGap(string one, string other) => (Read(one) - Read(other))?.Duration();
+
+    private static string NumberedPrefixOf(string name)
+    {
+        var second = Of(name, 2);
+        return second[..(second.LastIndexOf(" (2)", StringComparison.Ordinal) + " (".Length)];
+    }
 
     private static DateTimeOffset? Read(string takenAt) =>
         DateTimeOffset.TryParse(takenAt, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
