@@ -93,7 +93,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
         var result = await call.Subscriber.RestoreAsync(request, call.Cancellation);
         return TypedResults.Ok(new RestoredModel(
             result.Before, result.Sequence, result.Restored, result.Removed, result.IsRepeated, result.Kept, KeptItemModel.Of(result.KeptItems),
-            ExpiredModel.Of(result.Expired)));
+            ExpiredModel.Of(result.Expired), result.Numbered));
     }
 
     private async Task<long> FindAsync(JsonCall call, string to)

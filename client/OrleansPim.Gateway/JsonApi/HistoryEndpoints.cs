@@ -93,7 +93,8 @@ internal sealed class HistoryEndpoints(LockGuard locks, ItemAnswer answers)
             KeptItemModel.Of(result.KeptItems),
             result.Span is { } span ? ModelOf(span) : null,
             [.. (result.Paused ?? []).Select(paused => new PausedModel(CollectionAddress.KindText(paused.Kind), paused.Name))],
-            ExpiredModel.Of(result.Expired)));
+            ExpiredModel.Of(result.Expired),
+            result.Numbered));
     }
 
     /// <summary>Opens the history that contains the spans: the subscriber's own, or a share's if the spans name that share as their device.</summary>

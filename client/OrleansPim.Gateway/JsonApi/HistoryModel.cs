@@ -99,9 +99,10 @@ internal sealed record UndoModel
 /// <param name="Span">The entries that the undo wrote, which can be undone in turn; null if nothing changed.</param>
 /// <param name="Paused">The collections whose shares are paused and whose secret URLs are revoked, because they receive items that were never shared.</param>
 /// <param name="Expired">The items that could not be restored; null if there are none, and in a preview.</param>
+/// <param name="Numbered">The number of photos that get a numbered name, because two need one name.</param>
 internal sealed record UndoneModel(
     IReadOnlyList<ChangeCountModel> Counts, int Kept, IReadOnlyList<KeptItemModel> KeptItems, SpanModel? Span, IReadOnlyList<PausedModel> Paused,
-    ExpiredModel? Expired);
+    ExpiredModel? Expired, int Numbered);
 
 /// <summary>A collection whose shares an undo pauses.</summary>
 /// <param name="Kind">addressBook or calendar.</param>

@@ -35,8 +35,10 @@ internal sealed record RestoreModel
 /// <param name="Kept">The number of items that were left out, because they have changed again or exist under another name.</param>
 /// <param name="KeptItems">The first 1,000 of them.</param>
 /// <param name="Expired">The items that could not be restored; null if there are none.</param>
+/// <param name="Numbered">The number of photos that get a numbered name, because two need one name.</param>
 internal sealed record RestoredModel(
-    long Before, long Sequence, int Restored, int Removed, bool Repeated, int Kept, IReadOnlyList<KeptItemModel> KeptItems, ExpiredModel? Expired);
+    long Before, long Sequence, int Restored, int Removed, bool Repeated, int Kept, IReadOnlyList<KeptItemModel> KeptItems, ExpiredModel? Expired,
+    int Numbered);
 
 /// <summary>An item that a restore or an undo left out.</summary>
 /// <param name="Kind">addressBook, calendar or photos.</param>

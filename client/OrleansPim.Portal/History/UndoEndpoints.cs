@@ -167,9 +167,11 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
         var sentences = editedName is null ? ChangeWords.Sentences(words, "undid", result.Counts) : [words["history.fields", editedName]];
         const int MaximumExpiredShown = 10;
         var expired = result.Expired is { } gone ? words.Count("history.expired", gone.Count, string.Join(", ", gone.Names.Take(MaximumExpiredShown))) : null;
+        var numbered = result.Numbered > 0 ? words.Count("history.numbered", result.Numbered) : null;
         string?[] more =
         [
-            ChangeWords.Paused(visit, "history.paused", result), .. sentences.Skip(1).Select(one => $"{one}."), kept, expired, words["history.phones-follow"],
+            ChangeWords.Paused(visit, "history.paused", result), .. sentences.Skip(1).Select(one => $"{one}."), numbered, kept, expired,
+            words["history.phones-follow"],
         ];
         var notice = new Notice(sentences[0], string.Join(' ', more.OfType<string>()), Undo.Of(span.Author ?? visit.Author, span.First, span.Last));
         var hasEvents = result.Counts.Any(count => count.Kind == ItemKind.Event);

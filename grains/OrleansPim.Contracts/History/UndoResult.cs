@@ -47,4 +47,8 @@ public sealed record UndoResult([property: Id(0)] IReadOnlyList<ChangeCount> Cou
     /// <summary>Gets the first <see cref="SkippedItem.MaximumListed"/> items that <see cref="Kept"/> counts, or <see langword="null"/> for none.</summary>
     [Id(9)]
     public IReadOnlyList<SkippedItem>? KeptItems { get; init; }
+
+    /// <summary>Gets the number of photos that get a numbered name, because two need one name.</summary>
+    [Id(10)]
+    public int Numbered { get; init; }
 }

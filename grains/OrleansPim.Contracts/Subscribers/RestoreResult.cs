@@ -33,4 +33,8 @@ public readonly record struct RestoreResult(
     /// <inheritdoc cref="UndoResult.KeptItems"/>
     [Id(9)]
     public IReadOnlyList<SkippedItem>? KeptItems { get; init; }
+
+    /// <summary>Gets the number of photos that got a numbered name, because two needed one name. A retry does not count those of earlier attempts.</summary>
+    [Id(10)]
+    public int Numbered { get; init; }
 }

@@ -1,4 +1,5 @@
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.History;
 
@@ -15,6 +16,7 @@ internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
     public const int MaximumEntries = SubscriberLimits.Items * 2;
 
     private readonly LeftOutItems _leftOut = new(past, scope);
+    private int _numbered;
 
     /// <summary>Decides the next entry against the latest state.</summary>
     public delegate RestoreStep Decider(SubscriberState state, DateTimeOffset time);
@@ -33,7 +35,13 @@ internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
     {
         // A retry would find what devices have changed since the restore.
         var leftOut = result.IsRepeated ? [] : LeftOut;
-        return result with { Expired = RestoreContent.Describe(scope), Kept = leftOut.Count, KeptItems = LeftOutItems.Describe(leftOut) };
+        return result with
+        {
+            Expired = RestoreContent.Describe(scope),
+            Kept = leftOut.Count,
+            KeptItems = LeftOutItems.Describe(leftOut),
+            Numbered = _numbered,
+        };
     }
 
     /// <summary>Lists the differences between the current state and the state to restore.</summary>
@@ -77,6 +85,7 @@ internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
                 next = step.Next;
                 foreach (var mutation in step.Mutations)
                     _leftOut.Follow(mutation);
+                _numbered += step.Mutations.Count(GivesNumber);
                 Done = Math.Max(Done, next);
                 if (step.Mutations.Count == 0)
                     continue;
@@ -88,6 +97,10 @@ internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
 
         LeftOut = await _leftOut.FindAsync(compared, cancellationToken);
     }
+
+    // Only PhotoReturns moves an item, or stores one under a name that the past state lacks.
+    private bool GivesNumber(Mutation mutation) => mutation.ItemMoved is not null
+        || (mutation.ItemPut is { } put && StoredVersion.At(past, new RestoreDifference(put.Key.ToId(), put.Item.Name)) is null);
 }
 
 /// <summary>Iterates over large in-memory sequences in slices, and yields between them so that the grain can serve other calls.</summary>

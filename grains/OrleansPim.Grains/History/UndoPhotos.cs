@@ -15,6 +15,9 @@ internal sealed class UndoPhotos(SubscriberState now, Dictionary<RestoreDifferen
     /// <summary>The places whose steps were dropped, because their photos must stay.</summary>
     public HashSet<RestoreDifference> Spared { get; } = [];
 
+    /// <summary>The places of the added steps, which have numbered names.</summary>
+    public List<RestoreDifference> Numbered { get; } = [];
+
     /// <summary>Gives a numbered name to each later version that is in the way of its original.</summary>
     /// <param name="hasReplaced">Whether the photo in a place was written over the one that its step stores.</param>
     /// <returns>Their number.</returns>
@@ -94,8 +97,10 @@ internal sealed class UndoPhotos(SubscriberState now, Dictionary<RestoreDifferen
         foreach (var file in files)
         {
             var numbered = file with { Item = new StoredItem(file.Item!) { Name = PhotoNames.Of(file.Item!.Name, number) } };
-            if (items.Find(numbered.Item.Name) is null)
-                steps.Add(numbered.Place, numbered);
+            if (items.Find(numbered.Item.Name) is not null)
+                continue;
+            steps.Add(numbered.Place, numbered);
+            Numbered.Add(numbered.Place);
         }
 
         bool Fits(int index, string name)

@@ -50,6 +50,9 @@ internal sealed class UndoPlan
     /// <inheritdoc cref="UndoResult.KeptPhotos"/>
     public int? KeptPhotos { get; init; }
 
+    /// <summary>The numbered names that photos get.</summary>
+    public IReadOnlyList<RestoreDifference> Numbered { get; init; } = [];
+
     /// <inheritdoc cref="UndoResult.Since"/>
     public DateTimeOffset? Since { get; init; }
 
@@ -63,6 +66,7 @@ internal sealed class UndoPlan
         Samples = withContents ? [.. Samples().Select(change => change.ToDetail(_now, ReturnedPhotos.None))] : null,
         Since = Since,
         KeptPhotos = KeptPhotos,
+        Numbered = Numbered.Count,
         KeptItems = LeftOutItems.Describe(LeftOut),
         Paused = [.. Past.Collections.Values.Where(IsPaused).Select(collection => collection.Id)],
     };
@@ -80,6 +84,7 @@ internal sealed class UndoPlan
         {
             Counts = counts,
             Kept = kept.Count,
+            Numbered = Numbered.Count(place => !unchanged.Contains(place)),
             KeptItems = LeftOutItems.Describe(kept),
             Expired = RestoreContent.Describe(scope),
         };

@@ -130,7 +130,7 @@ internal sealed class UndoTrace(UndoRequest request)
         LeaveOutRivals(now, steps);
         var moved = _moves.FindMoved(now, steps.Values.Select(past => past?.Item).OfType<StoredItem>());
         open.RemoveAll(note => note.Value.Before?.Item is { } item && moved.Contains(item) && steps.Remove(note.Key));
-        var (settled, keptPhotos) = PlanPhotos(now, steps, [.. open.Select(note => note.Key)]);
+        var (settled, keptPhotos, numbered) = PlanPhotos(now, steps, [.. open.Select(note => note.Key)]);
         var left = open.Select(note => note.Key).Where(place => place.Item is not null && !steps.ContainsKey(place))
             .Where(place => place.Collection != CollectionId.ImportLog && !settled.Contains(place)).ToHashSet();
 
@@ -150,7 +150,7 @@ internal sealed class UndoTrace(UndoRequest request)
 
         var since = steps.Keys.Concat(settled).Where(place => place.Item is not null && _notes.ContainsKey(place))
             .Min(place => (DateTimeOffset?)_notes[place].At);
-        return new UndoPlan(now, steps) { LeftOut = left, KeptPhotos = keptPhotos, Since = since };
+        return new UndoPlan(now, steps) { LeftOut = left, KeptPhotos = keptPhotos, Since = since, Numbered = numbered.FindAll(steps.ContainsKey) };
 
         bool Holds(RestoreDifference place, StoredVersion? version) => AreSameFor(_notes[place].Before, _notes[place].After, At(now, place), version);
     }
@@ -280,8 +280,8 @@ internal sealed class UndoTrace(UndoRequest request)
     }
 
     /// <summary>Applies <see cref="UndoPhotos"/>.</summary>
-    /// <returns>The open places that have no step and are not left out, and the number of newer photos that stay when going back in time.</returns>
-    private (HashSet<RestoreDifference> Settled, int? KeptPhotos) PlanPhotos(
+    /// <returns>The open places that have no step and are not left out, how many newer photos stay when going back in time, and the numbered names.</returns>
+    private (HashSet<RestoreDifference> Settled, int? KeptPhotos, List<RestoreDifference> Numbered) PlanPhotos(
         SubscriberState now, Dictionary<RestoreDifference, StoredVersion?> steps, List<RestoreDifference> open)
     {
         var photos = new UndoPhotos(now, steps, IsNamed);
@@ -297,9 +297,9 @@ internal sealed class UndoTrace(UndoRequest request)
         var homeless = open.Where(IsTaken).Select(place => _notes[place].Before!).Concat(_buried);
         var settled = photos.Return([.. homeless.Where(photo => !elsewhere.Contains(photo))]);
         if (!request.GoesBackInTime)
-            return (settled, null);
+            return (settled, null, photos.Numbered);
         settled.UnionWith(photos.Spared);
-        return (settled, movedAside + photos.Spared.Count(place => _photos.HasAdded(At(now, place)!.Item!)));
+        return (settled, movedAside + photos.Spared.Count(place => _photos.HasAdded(At(now, place)!.Item!)), photos.Numbered);
 
         bool IsNamed(RestoreDifference place)
         {

@@ -48,7 +48,13 @@ internal static class RestoreEndpoints
             var (before, last) = result.Span is { } span ? (span.First - 1, span.Last) : (info.Sequence, info.Sequence);
             var restored = result.Counts.Where(count => count.Kind != ItemKind.Collection).Sum(count => count.Count);
             var to = deletions.Min(deletion => deletion.Before);
-            var done = new RestoreResult(before, last, restored, Removed: 0) { Kept = result.Kept, KeptItems = result.KeptItems, Expired = result.Expired };
+            var done = new RestoreResult(before, last, restored, Removed: 0)
+            {
+                Kept = result.Kept,
+                KeptItems = result.KeptItems,
+                Numbered = result.Numbered,
+                Expired = result.Expired,
+            };
             return TypedResults.Ok(RestoreReport.Of(id, to, done));
         });
 }

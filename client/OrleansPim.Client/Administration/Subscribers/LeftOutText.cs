@@ -2,12 +2,14 @@ using System.Globalization;
 
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Names for an operator the items that a restore of one subscriber left out.</summary>
+/// <summary>Names for an operator the items that a restore of one subscriber left out, and counts the photos that it numbered.</summary>
 internal static class LeftOutText
 {
     /// <summary>Returns no line if there are none.</summary>
     public static IEnumerable<string> Of(RestoreReport report)
     {
+        if (report.Numbered > 0)
+            yield return FormattableString.Invariant($"Photos that got a number in their name, because another photo has that name: {report.Numbered:N0}.");
         if (report.Kept > 0)
             yield return $"Items left out, because they have changed again or exist under another name: {List(report.Kept, report.KeptNames ?? [])}.";
         if (report.Expired is not { } expired)

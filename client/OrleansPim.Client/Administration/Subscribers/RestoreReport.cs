@@ -24,6 +24,9 @@ public sealed record RestoreReport(string Id, long To, long Before, long Sequenc
     /// <summary>Gets the first 1,000 items that <see cref="Kept"/> counts, as collection, slash and name, or <see langword="null"/> for none.</summary>
     public IReadOnlyList<string>? KeptNames { get; init; }
 
+    /// <inheritdoc cref="RestoreResult.Numbered"/>
+    public int Numbered { get; init; }
+
     /// <inheritdoc cref="RestoreResult.Expired"/>
     public ExpiredItems? Expired { get; init; }
 
@@ -33,6 +36,7 @@ public sealed record RestoreReport(string Id, long To, long Before, long Sequenc
         Repeated = result.IsRepeated,
         Kept = result.Kept,
         KeptNames = result.KeptItems?.Select(item => item.ToString()).ToList(),
+        Numbered = result.Numbered,
         Expired = result.Expired,
     };
 }

@@ -72,6 +72,21 @@ public sealed class LaterPhotoChangesTests
         Assert.Equal(kept, result.KeptItems?.Single().ToString());
     });
 
+    [Theory, InlineData("undo", "delete other"), InlineData("restore", "delete other"), InlineData("restore", "edit")]
+    public Task Result_counts_the_photos_that_got_a_number(string way, string laterChanges) => RunAsync(async () =>
+    {
+        var upload = await ChangeAsync(Photo("a.jpg", "a"), Photo("b.jpg", "b"));
+        var deletion = await ChangeAsync(Delete("b.jpg"));
+        _cluster.Time.Advance(TimeSpan.FromSeconds(1));
+        await ChangeLaterAsync(laterChanges);
+        var undo = Undo(deletion with { Last = deletion.Last + 1 });
+
+        var numbered = way == "undo" ? (await UndoAsync(undo)).Numbered : (await RestoreAsync(new RestoreRequest { Sequence = upload.Last })).Numbered;
+
+        Assert.Equal(1, numbered);
+        Assert.Equal(["a (2).jpg", "a.jpg", "b.jpg"], (await ListAsync()).Select(photo => photo[..photo.LastIndexOf(' ')]));
+    });
+
     private static PutItem Photo(string name, string body) => new()
     {
         Collection = Root,
