@@ -62,7 +62,7 @@ internal sealed class EventStreams
         var missed = marks.Collections.Where(mark => mark.Value > since && ShareId.Of(mark.Key) is null).Select(mark => mark.Key);
         var inbox = withInbox ? await subscriber.Scheduling.GetInfoAsync(http.RequestAborted) : null;
         var opening = $"{Changed(missed)}{Invited(inbox, since)}{Id(marks)}event: ready\ndata: {{}}\n\n";
-        return new Answer(this, subscriber, device, marks, opening, withInbox: inbox is { IsEnabled: true });
+        return new Answer(this, subscriber, device, new FollowedMarks(marks), opening, withInbox: inbox is { IsEnabled: true });
     }
 
     private static string Invited(SchedulingInfo? inbox, long? since) => inbox?.InboxSequence > since ? "event: invitations\ndata: {}\n\n" : string.Empty;
@@ -102,7 +102,7 @@ internal sealed class EventStreams
         }
     }
 
-    private sealed class Answer(EventStreams streams, SubscriberClient subscriber, DeviceId device, ChangeMarks first, string opening, bool withInbox)
+    private sealed class Answer(EventStreams streams, SubscriberClient subscriber, DeviceId device, FollowedMarks seen, string opening, bool withInbox)
         : IResult
     {
         public async Task ExecuteAsync(HttpContext httpContext)
@@ -142,38 +142,47 @@ internal sealed class EventStreams
 
         private async Task FollowAsync(HttpResponse response, CancellationToken cancellationToken)
         {
-            var (known, text) = (first, opening);
-            while (known.Stamp is not null && known.Stamp == first.Stamp)
+            var (stamp, text) = (seen.Last.Stamp, opening);
+            while (stamp is not null && seen.Last.Stamp == stamp)
             {
                 await response.WriteAsync(text, cancellationToken);
                 await Task.Delay(Pace, streams._time, cancellationToken);
-                var marks = await WaitAsync(known, cancellationToken);
-                var inbox = withInbox && marks.Stamp == first.Stamp && marks.Sequence > known.Sequence
+                var known = seen.Last;
+                var changed = await WaitAsync(cancellationToken);
+                if (changed is null)
+                    break;
+                var marks = seen.Last;
+                var inbox = withInbox && marks.Stamp == stamp && marks.Sequence > known.Sequence
                     ? await subscriber.Scheduling.GetInfoAsync(cancellationToken)
                     : null;
 
                 // The id follows the events, so that a client that is disconnected among them misses none. An id alone is a keep-alive for proxies.
-                (known, text) = (marks, $"{Changed(marks.ChangedSince(known))}{Invited(inbox, known.Sequence)}{Id(marks)}\n");
+                text = $"{Changed(changed)}{Invited(inbox, known.Sequence)}{Id(marks)}\n";
             }
 
             await response.WriteAsync("event: signed-out\ndata: {}\n\n", cancellationToken);
         }
 
-        private async Task<ChangeMarks> WaitAsync(ChangeMarks known, CancellationToken cancellationToken)
+        /// <returns>The collections that have changed; <see langword="null"/> if the device may no longer ask.</returns>
+        private async Task<List<CollectionId>?> WaitAsync(CancellationToken cancellationToken)
         {
+            (CallContext.Current with { AcceptsPartialMarks = true }).Enter();
             try
             {
-                return await subscriber.Push.WaitAsync(device, known, cancellationToken);
+                var marks = await subscriber.Push.WaitAsync(device, seen.Last, cancellationToken);
+                if (!seen.CanTake(marks))
+                    marks = await subscriber.Push.GetMarksAsync(device, cancellationToken);
+                return seen.Take(marks);
             }
             catch (UnavailableException exception)
             {
                 // A silo has stopped or is overloaded, or there is no quorum. The next successful call returns the changes missed meanwhile.
                 await Task.Delay(exception.RetryAfter ?? RetryInterval, streams._time, cancellationToken);
-                return known;
+                return [];
             }
             catch (InvalidException exception) when (exception.Reason is InvalidReason.AccountDeleted or InvalidReason.CredentialRevoked)
             {
-                return known with { Stamp = null };
+                return null;
             }
         }
     }

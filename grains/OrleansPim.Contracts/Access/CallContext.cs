@@ -15,7 +15,7 @@ public sealed record CallContext
     private const string CredentialKey = "pim.credential", BoundKey = "pim.bound", PersonKey = "pim.person", StaffKey = "pim.by-staff";
     private const string PurposeKey = "pim.purpose", UploadKey = "pim.upload", OmissionKey = "pim.push-omission", FieldsKey = "pim.profile-fields";
     private const string CompletionKey = "pim.completes-deletion", CheckedKey = "pim.just-checked", PhotosKey = "pim.photos";
-    private const string FolderPathKey = "pim.folder-path";
+    private const string FolderPathKey = "pim.folder-path", PartialMarksKey = "pim.partial-marks";
 
     /// <summary>The <see cref="FolderPath"/> of a call that needs no photo folder but the root.</summary>
     public const string NoFolders = "/";
@@ -37,6 +37,7 @@ public sealed record CallContext
         WasJustChecked = RequestContext.Get(CheckedKey) is true,
         IsForPhotos = RequestContext.Get(PhotosKey) is true,
         FolderPath = RequestContext.Get(FolderPathKey) as string,
+        AcceptsPartialMarks = RequestContext.Get(PartialMarksKey) is true,
         IsByStaff = RequestContext.Get(StaffKey) is true,
         Purpose = CurrentPurpose,
         Upload = RequestContext.Get(UploadKey) is string upload ? UploadPosition.Parse(upload) : null,
@@ -77,6 +78,9 @@ public sealed record CallContext
     /// on the path, and the direct subfolders of the last one. An older silo lists all folders.
     /// </summary>
     public string? FolderPath { get; init; }
+
+    /// <summary>Gets a value indicating whether <see cref="ISubscriberGrain.WaitForChangeAsync"/> may omit the photo folders that have not changed.</summary>
+    public bool AcceptsPartialMarks { get; init; }
 
     /// <summary>Gets the place of a chunk in its upload, or <see langword="null"/> for a first chunk.</summary>
     public UploadPosition? Upload { get; init; }
@@ -134,6 +138,7 @@ public sealed record CallContext
         Write(CheckedKey, WasJustChecked ? true : null);
         SetForPhotos(IsForPhotos);
         SetFolderPath(FolderPath);
+        Write(PartialMarksKey, AcceptsPartialMarks ? true : null);
         Write(StaffKey, IsByStaff ? true : null);
         Write(PurposeKey, Purpose == CallPurpose.Read ? null : (int)Purpose);
         Write(UploadKey, Upload is null ? null : string.Create(CultureInfo.InvariantCulture, $"{Upload.First.Value}\n{Upload.Offset}"));

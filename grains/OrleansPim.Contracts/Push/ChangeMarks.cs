@@ -14,6 +14,17 @@ public sealed record ChangeMarks(
     [property: Id(2)] long? Stamp,
     [property: Id(3)] IReadOnlyDictionary<CollectionId, long> Collections)
 {
+    /// <summary>Gets the ledger's epoch, within which sequence numbers never repeat. An older silo leaves it empty.</summary>
+    [Id(4)]
+    internal Guid Epoch { get; init; }
+
+    /// <summary>
+    /// Gets the number of all photo folders below the root, if <see cref="Collections"/> has only those that changed after the caller's sequence number.
+    /// Otherwise <see langword="null"/>.
+    /// </summary>
+    [Id(5)]
+    internal int? FolderCount { get; init; }
+
     /// <summary>Returns the collections that were changed, added or removed since earlier marks.</summary>
     public IEnumerable<CollectionId> ChangedSince(ChangeMarks earlier) => Collections
         .Where(now => !earlier.Collections.TryGetValue(now.Key, out var then) || (now.Value != then && now.Value != 0))

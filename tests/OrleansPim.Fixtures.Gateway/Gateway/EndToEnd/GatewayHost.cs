@@ -11,6 +11,7 @@ using OrleansPim.Client;
 using OrleansPim.Clustering.Hosting;
 using OrleansPim.Contracts.Collections;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Push;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Outbound;
@@ -206,8 +207,14 @@ public sealed class GatewayHost : IAsyncLifetime
         if (typeof(ISubscriberGrain).IsAssignableTo(call.InterfaceMethod.DeclaringType) && call.MethodName != nameof(ISubscriberGrain.AuthenticateAsync))
             _calls.AddOrUpdate(call.TargetId.Key.ToString()!, 1, (_, count) => count + 1);
         await call.Invoke();
-        var listed = (call.Result as SubscriberInfo)?.Collections ?? call.Result as IReadOnlyList<CollectionInfo>;
-        if (listed is not null)
-            _listed.AddOrUpdate(call.TargetId.Key.ToString()!, listed.Count, (_, most) => Math.Max(most, listed.Count));
+        var listed = call.Result switch
+        {
+            SubscriberInfo info => info.Collections.Count,
+            IReadOnlyList<CollectionInfo> collections => collections.Count,
+            ChangeMarks marks => marks.Collections.Count,
+            _ => 0,
+        };
+        if (listed > 0)
+            _listed.AddOrUpdate(call.TargetId.Key.ToString()!, listed, (_, most) => Math.Max(most, listed));
     }
 }

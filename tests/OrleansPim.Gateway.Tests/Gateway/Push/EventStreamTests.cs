@@ -1,4 +1,5 @@
 using System.Net;
+using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway.JsonApi;
 using OrleansPim.TestKit;
@@ -40,6 +41,49 @@ public sealed class EventStreamTests(PushHost host) : IDisposable
 
         Assert.Equal("signed-out {}", await NextAsync(events));
         Assert.Null(await NextAsync(events));
+    }
+
+    [Fact]
+    public async Task Stream_names_changed_and_removed_folders_and_reads_no_unchanged_one()
+    {
+        const int Defaults = 4;
+        var phone = await host.Gateway.NewPhoneAsync();
+        foreach (var path in (string[])["a", "a/b", "c", "d"])
+            (await phone.SendAsync("MKCOL", $"{phone.Photos}{path}/")).EnsureSuccess();
+        var subscriber = host.Gateway.Client.Subscriber(phone.Subscriber);
+        var events = await OpenAsync(phone);
+        Assert.Equal(Ready, await NextAsync(events));
+        host.Gateway.TakeLongestListOf(phone.Subscriber);
+
+        await phone.PutCardAsync("a.vcf", Samples.Card("a"));
+        Assert.Equal(Contacts, await NextAsync(events));
+        Assert.Equal(Defaults, host.Gateway.TakeLongestListOf(phone.Subscriber));
+
+        var photo = new PutItem { Collection = Folder("a/b"), Name = new ItemName("a.jpg"), ContentType = "image/jpeg", Body = [1] };
+        await ChangeAsync(photo, new CreateCollection { Collection = Folder("e") });
+        await ExpectAsync("a/b", "e");
+        Assert.Equal(Defaults + 2, host.Gateway.TakeLongestListOf(phone.Subscriber));
+
+        // A move keeps the number of folders.
+        await ChangeAsync(new TransferCollection { Collection = Folder("a"), Destination = Folder("f") });
+        await ExpectAsync(string.Empty, "f", "f/b", "a", "a/b");
+        await ChangeAsync(new DeleteCollection { Collection = Folder("e") });
+        await ExpectAsync(string.Empty, "e");
+        host.Gateway.TakeLongestListOf(phone.Subscriber);
+
+        await ChangeAsync(new DeleteItem { Collection = CollectionId.Contacts, Name = new ItemName("a.vcf") });
+        Assert.Equal(Contacts, await NextAsync(events));
+        Assert.Equal(Defaults, host.Gateway.TakeLongestListOf(phone.Subscriber));
+
+        async Task ChangeAsync(params Change[] changes) => Assert.True((await subscriber.ChangeAsync(new DeviceId("phone"), changes, Stop)).IsCommitted);
+
+        async Task ExpectAsync(params string[] folders)
+        {
+            foreach (var folder in folders)
+                Assert.Equal($$"""changed {"kind":"photos","name":"{{folder}}"}""", await NextAsync(events));
+        }
+
+        static CollectionId Folder(string path) => CollectionId.Photos with { Name = path };
     }
 
     [Fact]

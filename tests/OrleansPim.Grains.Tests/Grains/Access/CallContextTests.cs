@@ -19,6 +19,7 @@ public sealed class CallContextTests
         IsByStaff = true,
         IsForPhotos = true,
         FolderPath = "2026/07",
+        AcceptsPartialMarks = true,
         Purpose = CallPurpose.Deletion,
         Upload = new UploadPosition(new ChunkId("ab"), 5),
         Omission = new PushOmission(Ann, Phone, PushOmission.All),
@@ -44,6 +45,7 @@ public sealed class CallContextTests
         ["pim.person"] = true,
         ["pim.just-checked"] = true,
         ["pim.folder-path"] = "2026/07",
+        ["pim.partial-marks"] = true,
     };
 
     [Fact]
