@@ -22,7 +22,7 @@ internal sealed record DoubleView(int Index, int Count, IReadOnlyList<WholeItem>
     /// <summary>The properties for which the two contacts have different values, of which the person chooses one.</summary>
     public IReadOnlyList<string> Contested { get; init; } = [];
 
-    /// <summary>The result with the second contact's value for each of them.</summary>
+    /// <summary>The result with the second contact's value for each of them, and with its name.</summary>
     public byte[] Otherwise { get; init; } = [];
 
     /// <summary>The sets of identical contacts, which can be merged at once.</summary>
@@ -90,7 +90,7 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
         {
             var (contested, limit) = (FindContested(one.Body, other.Body), options.Value.MaximumItemLength);
             var together = Merge(one.Body, other.Body, limit);
-            var otherwise = contested.Count == 0 ? together : Merge(one.Body, other.Body, limit, contested);
+            var otherwise = Merge(one.Body, other.Body, limit, [.. contested, ContactMerge.Name]);
             return visit.Show<DoublePage>(view with { Together = together, Contested = contested, Otherwise = otherwise });
         }
         catch (ItemTooLargeException tooLarge)

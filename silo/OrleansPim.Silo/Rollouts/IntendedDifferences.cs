@@ -10,7 +10,7 @@ internal static class IntendedDifferences
     public static string[] Routes { get; } =
     [
         // A vCard 3.0 has no syntax of version 4.0.
-        "GET /dav/addressbooks", "HEAD /dav/addressbooks", "REPORT /dav/addressbooks",
+        "GET /dav/addressbooks", "HEAD /dav/addressbooks", "REPORT /dav/addressbooks", "GET /collections/{kind}/{name}/export",
 
         // The fields of a contact have all its notes and nicknames, a search covers more parts, and an import reports differences.
         "GET /api/v1/subscribers/{id}/multiget", "GET /api/v1/subscribers/{id}/changes", "GET /api/v1/subscribers/{id}/search",

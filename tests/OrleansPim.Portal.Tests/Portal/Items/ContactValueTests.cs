@@ -109,12 +109,13 @@ public sealed class ContactValueTests(GatewayHost host, SharedChromium chromium)
         await owner.PutCardAsync("a", Full);
         await owner.PutCardAsync("b", Other);
         var plain = await owner.Browser.GetAsync("/contacts/same");
+        await owner.PutCardAsync("a", [.. Full, "SORT-STRING:Mueller-Luedenscheidt", $"X-LONGER:{new string('x', 100)}"]);
         await owner.PutCardAsync("b", [.. Other, "ADR;TYPE=HOME;X-DOOR=4711:Box 7;Loft;1 Main St;Springfield;IL;62704;USA"]);
 
         var page = await owner.Browser.GetAsync("/contacts/same");
 
         Assert.DoesNotContain("leave out", plain.Text, StringComparison.Ordinal);
-        Assert.All(["leave out", "X-DOOR=4711"], part => Assert.Contains(part, page.Text, StringComparison.Ordinal));
+        Assert.All(["leave out", "X-DOOR=4711", "Mueller-Luedenscheidt"], part => Assert.Contains(part, page.Text, StringComparison.Ordinal));
     }
 
     [Fact]
