@@ -49,12 +49,35 @@ public sealed class LaterPhotoChangesTests
         var upload = await ChangeAsync(Photo("a.jpg", "a"));
         await ChangeLaterAsync(laterChanges);
         var before = await ListAsync();
-        var entries = new RestoreRequest { Sequence = upload.First - 1, OnlyRestores = true, OnlyEntries = [upload.First, upload.Last] };
 
-        var named = way == "undo" ? (await UndoAsync(Undo(upload))).KeptItems : (await RestoreAsync(entries)).KeptItems;
+        var named = await UndoAndNameKeptAsync(way, upload);
 
-        Assert.Equal(kept, named?.Single().ToString());
+        Assert.Equal(kept, named);
         Assert.Equal(before, await ListAsync());
+    });
+
+    [Theory, InlineData("undo"), InlineData("entries")]
+    public Task Undo_of_an_upload_and_its_edit_names_the_photo_that_was_renamed_and_edited_again(string way) => RunAsync(async () =>
+    {
+        var upload = await ChangeAsync(Photo("a.jpg", "a"));
+        var edit = await ChangeAsync(Photo("a.jpg", "retouched"));
+        await ChangeLaterAsync("rename edit");
+
+        Assert.Equal("b.jpg", await UndoAndNameKeptAsync(way, upload with { Last = edit.Last }));
+    });
+
+    [Theory, InlineData("undo"), InlineData("entries")]
+    public Task Undo_of_an_upload_does_not_name_an_older_photo_that_was_restored_to_its_name(string way) => RunAsync(async () =>
+    {
+        await ChangeAsync(Photo("a.jpg", "older"));
+        var deletion = await ChangeAsync(Delete("a.jpg"));
+        var upload = await ChangeAsync(Photo("a.jpg", "a"));
+        await ChangeLaterAsync("delete");
+        await UndoAsync(Undo(deletion));
+        await ChangeLaterAsync("rename");
+
+        Assert.Null(await UndoAndNameKeptAsync(way, upload));
+        Assert.Equal(["b.jpg older"], await ListAsync());
     });
 
     [Theory]
@@ -71,6 +94,32 @@ public sealed class LaterPhotoChangesTests
 
         Assert.Equal([first, "twin.jpg a"], await ListAsync());
         Assert.Equal(kept, result.KeptItems?.Single().ToString());
+    });
+
+    [Theory, InlineData(true), InlineData(false)]
+    public Task Restored_twin_with_a_numbered_name_is_not_taken_for_the_return_of_a_photo(bool restoresAll) => RunAsync(async () =>
+    {
+        await ChangeAsync(Photo("a.jpg", "a"), Photo("a (1).jpg", "a"));
+        var ofTwin = await ChangeAsync(Delete("a (1).jpg"));
+        var ofPhoto = await ChangeAsync(Delete("a.jpg"));
+        await UndoAsync(Undo(ofTwin));
+        var all = Undo(ofTwin with { Last = ofPhoto.Last }) with { OnlyRemovals = true };
+
+        var result = await UndoAsync(restoresAll ? all : all with { Only = [new ChangeId(ofPhoto.First, 0)] });
+
+        Assert.Equal(["a (1).jpg a", "a.jpg a"], await ListAsync());
+        Assert.Null(result.KeptItems);
+    });
+
+    [Fact]
+    public Task Removed_folders_do_not_count_as_numbered_photos() => RunAsync(async () =>
+    {
+        var creation = await ChangeAsync(new CreateCollection { Collection = Trip }, new CreateCollection { Collection = Rome });
+
+        var result = await RestoreAsync(UndoEntries(creation));
+
+        Assert.Equal(Root, Assert.Single(FolderTree.Of(await _world.InspectAsync(), Root)).Id);
+        Assert.Equal(0, result.Numbered);
     });
 
     [Theory, InlineData("undo", "delete other"), InlineData("restore", "delete other"), InlineData("restore", "edit")]
@@ -101,6 +150,15 @@ public sealed class LaterPhotoChangesTests
 
     private static MoveItem Move(string name, CollectionId folder, string to) =>
         new() { Collection = Root, Name = new ItemName(name), Destination = folder, DestinationName = new ItemName(to) };
+
+    private static RestoreRequest UndoEntries(ChangeSpan span) =>
+        new() { Sequence = span.First - 1, OnlyRestores = true, OnlyEntries = [span.First, span.Last] };
+
+    private async Task<string?> UndoAndNameKeptAsync(string way, ChangeSpan span)
+    {
+        var kept = way == "undo" ? (await UndoAsync(Undo(span))).KeptItems : (await RestoreAsync(UndoEntries(span))).KeptItems;
+        return kept?.Single().ToString();
+    }
 
     // Applies the named changes to a.jpg, in order.
     private async Task ChangeLaterAsync(string changes)

@@ -91,6 +91,36 @@ public sealed class FolderCostTests
     }
 
     [Fact]
+    public void Following_restored_photos_costs_the_same_for_each_deleted_folder()
+    {
+        var (few, many) = (WithHistory(200), WithHistory(2_000));
+
+        AssertLinear(world => world.Entries.Aggregate(new PhotoTrail(), (trail, entry) => trail.Follow(entry)));
+        AssertLinear(world => world.Entries.Aggregate(ReturnedPhotos.None, (returned, entry) => returned.Follow(entry)));
+
+        void AssertLinear(Func<StateWorld, object> follow)
+        {
+            var (small, large) = (AllocationsOf(() => follow(few)), AllocationsOf(() => follow(many)));
+            Assert.InRange(large, small, 15 * small);
+        }
+
+        // A restore fills the folders, and a device deletes them one by one.
+        static StateWorld WithHistory(int count)
+        {
+            var folders = Enumerable.Range(0, count).Select(number => Folder($"old/{number}")).ToList();
+            var creations = folders.Prepend(Folder("old")).Select(folder => new CreateCollection { Collection = folder });
+            var world = With(creations.Concat<Change>(folders.Select(folder => NewFile(folder, "a.jpg"))));
+            var past = world.State;
+            Assert.True(world.Change(new DeleteCollection { Collection = Folder("old") }).IsCommitted);
+            foreach (var (entry, _) in world.Restore(past, new RestoreScope(Collection: null, Overwrites: true, Removes: true)))
+                world.Take(entry);
+            foreach (var folder in folders)
+                Assert.True(world.Change(new DeleteCollection { Collection = folder }).IsCommitted);
+            return world;
+        }
+    }
+
+    [Fact]
     public void Mass_deletion_of_a_restored_folder_is_summarized_without_a_visit_of_its_subfolders()
     {
         var world = WithDailyFolders(700);
