@@ -48,7 +48,7 @@ internal static class RecycledNumbers
     public static bool HasLeftItsNumber(SubscriberInfo account) => IsNumber(FirstIdOf(account).Value) && NumberOf(account) != FirstIdOf(account).Value;
 
     /// <summary>Whether an account's id is a user name, or derives from it by recycling.</summary>
-    public static bool HasIdOf(SubscriberInfo account, SubscriberId name) => FirstIdOf(account) == name;
+    public static bool HasIdOf(SubscriberInfo account, SubscriberId name) => account.Id == name || FirstIdOf(account) == name;
 
     /// <summary>Returns the id of one of a number's owners, which may be too long to be valid.</summary>
     public static string IdOf(SubscriberId number, int generation) => generation == 1 ? number.Value : number.Value + Suffix(generation);

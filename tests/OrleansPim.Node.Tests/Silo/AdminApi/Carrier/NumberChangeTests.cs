@@ -168,15 +168,19 @@ public sealed class NumberChangeTests(RunningNode node) : IClassFixture<RunningN
     [Fact]
     public async Task Digits_in_a_claim_are_a_user_name_unless_the_claim_is_known_to_be_a_phone_number()
     {
-        using var billing = await Billing.AddAsync(node, "digits", share: 1);
+        using var billing = await Billing.AddAsync(node, "digits", share: 5);
         await billing.Api.ProvisionAsync("holder", new NewAccount { Number = "4917150" }, Stop);
         await billing.Api.ProvisionAsync("4917151", new NewAccount(), Stop);
         await billing.Api.ProvisionAsync("4917152", new NewAccount(), Stop);
         await billing.Api.SetNumberAsync("4917152", "4917153", Stop);
+        await billing.Api.ProvisionAsync("4917154", new NewAccount(), Stop);
+        await billing.Api.DeleteAsync("4917154", Stop);
+        await billing.Api.RecycleAsync("4917154", new NewAccount(), Stop);
         var byName = new SubscriberOpenIdOptions();
 
         Assert.Null(await ReachAsync("4917150", "0", byName));
         Assert.Equal("4917151", await ReachAsync("4917151", "0", byName));
+        Assert.Equal("4917154.2", await ReachAsync("4917154.2", "0", byName));
         Assert.Equal("holder", await ReachAsync("4917150", "0", new SubscriberOpenIdOptions { ClaimIsPhoneNumber = true }));
 
         // The claim may be a number after all, and then this is its next holder.
