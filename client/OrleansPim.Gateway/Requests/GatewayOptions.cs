@@ -94,6 +94,13 @@ public sealed class GatewayOptions
     public TimeSpan DenialWindow { get; set; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
+    /// Gets or sets whether the identity provider's claim that names the subscriber holds the digits of a phone number. The claim <c>phone_number</c> needs
+    /// no such statement. The default is <see langword="false"/>.
+    /// </summary>
+    /// <remarks>It is not in <c>Pim:Gateway:OpenId</c>, where a process that was rolled back would refuse it.</remarks>
+    public bool ClaimIsPhoneNumber { get; set; }
+
+    /// <summary>
     /// Gets or sets whether subscribers are notified by mail or calendar entry of a mass deletion by one of their devices. The default is
     /// <see langword="true"/>.
     /// </summary>

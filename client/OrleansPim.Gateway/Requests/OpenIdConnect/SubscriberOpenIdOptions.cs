@@ -26,9 +26,6 @@ internal sealed class SubscriberOpenIdOptions : IValidatableObject
     [Required(ErrorMessage = $"{Section}:SubscriberClaim must name a claim.")]
     public string SubscriberClaim { get; set; } = ProviderClaims.Subject;
 
-    /// <summary>States that <see cref="SubscriberClaim"/> holds the digits of a phone number. The claim <c>phone_number</c> needs no such statement.</summary>
-    public bool ClaimIsPhoneNumber { get; set; }
-
     /// <summary>The scope that a token needs to be exchanged for a permanent password; default <c>pim.devices</c>.</summary>
     [Required(ErrorMessage = $"{Section}:RequiredScope must name a scope.")]
     [RegularExpression(@"\S+", ErrorMessage = $"{Section}:RequiredScope must be one scope, without spaces.")]

@@ -7,7 +7,8 @@ namespace OrleansPim.Gateway.Requests.OpenIdConnect;
 
 /// <summary>The subscribers' identity provider. It signs the person of a validated token in to an account, for the portal and for apps. Thread-safe.</summary>
 internal sealed partial class SubscriberProvider(
-    PimClient client, DeviceTraffic traffic, IOptions<SubscriberOpenIdOptions> options, TimeProvider time, ILogger<SubscriberProvider> logger)
+    PimClient client, DeviceTraffic traffic, IOptions<SubscriberOpenIdOptions> options, IOptions<GatewayOptions> gateway, TimeProvider time,
+    ILogger<SubscriberProvider> logger)
 {
     /// <summary>The most sign-ins and exchanges of one person within a <see cref="Window"/>. It exceeds the number of devices.</summary>
     public const int MaximumSignIns = 60;
@@ -95,7 +96,7 @@ internal sealed partial class SubscriberProvider(
     private async Task<SubscriberInfo?> FindAccountAsync(SubscriberId name, ProviderSignIn request, CancellationToken cancellationToken)
     {
         var holder = await client.FindByNumberAsync(name, cancellationToken);
-        var isNumber = Options.ClaimIsPhoneNumber || Options.SubscriberClaim == ProviderClaims.PhoneNumber;
+        var isNumber = gateway.Value.ClaimIsPhoneNumber || Options.SubscriberClaim == ProviderClaims.PhoneNumber;
         if (isNumber)
             return holder ?? await FindLinkedAccountAsync(request, name.Value, cancellationToken);
 

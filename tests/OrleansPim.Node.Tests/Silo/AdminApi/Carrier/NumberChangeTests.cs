@@ -9,6 +9,7 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Gateway;
 using OrleansPim.Gateway.Requests.OpenIdConnect;
 using OrleansPim.Grains.Access;
 using OrleansPim.Replication.Ledger;
@@ -181,7 +182,7 @@ public sealed class NumberChangeTests(RunningNode node) : IClassFixture<RunningN
         Assert.Null(await ReachAsync("4917150", "0", byName));
         Assert.Equal("4917151", await ReachAsync("4917151", "0", byName));
         Assert.Equal("4917154.2", await ReachAsync("4917154.2", "0", byName));
-        Assert.Equal("holder", await ReachAsync("4917150", "0", new SubscriberOpenIdOptions { ClaimIsPhoneNumber = true }));
+        Assert.Equal("holder", await ReachAsync("4917150", "0", byName, isNumber: true));
 
         // The claim may be a number after all, and then this is its next holder.
         Assert.Null(await ReachAsync("4917152", "0", byName));
@@ -341,11 +342,12 @@ public sealed class NumberChangeTests(RunningNode node) : IClassFixture<RunningN
         return (await Client.Operator.Subscriber(SubscriberId.Parse(id)).Access.SignInByProviderAsync(request, Stop)).Refusal;
     }
 
-    private async Task<string?> ReachAsync(string subject, string number, SubscriberOpenIdOptions? options = null)
+    private async Task<string?> ReachAsync(string subject, string number, SubscriberOpenIdOptions? options = null, bool isNumber = false)
     {
         options ??= new SubscriberOpenIdOptions { SubscriberClaim = ProviderClaims.PhoneNumber };
         options.Issuer = "https://login.example";
-        var provider = ActivatorUtilities.CreateInstance<SubscriberProvider>(node.Node.Services, Options.Create(options));
+        var gateway = Options.Create(new GatewayOptions { ClaimIsPhoneNumber = isNumber });
+        var provider = ActivatorUtilities.CreateInstance<SubscriberProvider>(node.Node.Services, Options.Create(options), gateway);
         var now = $"{TimeProvider.System.GetUtcNow().ToUnixTimeSeconds()}";
         Claim[] claims = [new("sub", subject), new("phone_number", $"+{number}"), new("phone_number_verified", "true"), new("iat", now), new("auth_time", now)];
         var (id, result) = await provider.SignInAsync(new DefaultHttpContext(), new ClaimsPrincipal(new ClaimsIdentity(claims)));
