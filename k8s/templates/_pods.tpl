@@ -186,7 +186,7 @@ resources: {{- merge $scratch .resources | toYaml | nindent 2 }}
 {{- end }}
 {{- end }}
 
-{{/* Tells the doctor to print the commands of scripts/pim.sh. An item of `env`. */}}
+{{/* Tells the doctor and the silos to print the commands of scripts/pim.sh. An item of `env`. */}}
 {{- define "orleanspim.namespaceVariable" -}}
 - name: PIM_KUBERNETES_NAMESPACE
   valueFrom:

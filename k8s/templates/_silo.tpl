@@ -90,5 +90,8 @@ spec:
 # Without a CPU limit, .NET would size its threads, and the service its queues, for all cores of the machine.
 - name: DOTNET_PROCESSOR_COUNT
   value: {{ quote .Values.silo.processors }}
-{{- if .Values.mutualTls }}{{ include "orleanspim.certificateVariables" . | nindent 0 }}{{ end }}
+{{- if .Values.mutualTls }}
+{{ include "orleanspim.namespaceVariable" . }}
+{{ include "orleanspim.certificateVariables" . }}
+{{- end }}
 {{- end }}

@@ -7,8 +7,9 @@ namespace OrleansPim.Silo.Hosting;
 /// <remarks>The desk's sign-in page is refused too, so that nobody types a token into it.</remarks>
 internal static class PlainHttpGuard
 {
-    private const string Refusal = "This process takes no token by plain HTTP from the network. Use a silo's TLS port (8443 in the chart), "
-        + "or kubectl port-forward. If this request had a token, replace it.";
+    private const string Refusal = "This process takes no token by plain HTTP from the network. In Kubernetes, run k8s/scripts/pim.sh NAMESPACE COMMAND, "
+        + "which also reaches the vault process, or use kubectl port-forward. Programs use a silo's TLS port (8443 in the chart). "
+        + "If this request had a token, replace it.";
 
     public static Task InvokeAsync(HttpContext http, RequestDelegate next)
     {

@@ -63,11 +63,11 @@ internal static class Adviser
         var report = answer.Report;
         var found = (answer.Findings ?? JudgeOlderProcess(answer)).Where(finding => !Array.Exists(Shared, kind => kind.Matches(finding)));
         if (report.Silence is null)
-            return found.Select(finding => Relay(finding, report.Url));
+            return found.Select(finding => Relay(finding, answer));
         var behind = answer.BehindWithoutPhotos;
         var late = JudgeDelay(behind, TimeSpan.FromSeconds(report.SecondsOfInterval), isExact: report.CompleteAt is not null);
         var silent = (answer.SilentFor > LongSilence ? VaultSilent : ProcessSilent).Report(report.Describe(), VaultSilent.Step) with { IsAboutVault = true };
-        return [silent, .. late.UnionBy(found, finding => finding.Kind).Select(finding => Relay(finding, report.Url))];
+        return [silent, .. late.UnionBy(found, finding => finding.Kind).Select(finding => Relay(finding, answer))];
     }
 
     /// <summary>The cluster's mass deletions in the last minutes, or 0 if their number is normal.</summary>
@@ -82,14 +82,19 @@ internal static class Adviser
     /// <summary>Whether the counts of accounts are complete. A recovery holds accounts that the silo has not loaded.</summary>
     public static bool KnowsAccounts(StatusView view) => view is { HasQuorum: true, RecoveringSince: null };
 
-    // Points the finding's command at the vault process. `pim vault prune` is the exception: it opens the vault itself, and has no --url.
-    private static HealthFinding Relay(HealthFinding finding, string url) => finding with
+    private static HealthFinding Relay(HealthFinding finding, VaultAnswer answer) => finding with
     {
         Sentence = finding.IsAboutVault && !NotReady.Matches(finding) ? finding.Sentence : $"The vault process reports: {finding.Sentence}",
-        Command = finding.Command?.Contains(PruningCommandLine.Plain, StringComparison.Ordinal) == true
-            ? finding.Command
-            : $"{finding.Command ?? "pim status"} --url {url}",
+        Command = answer.Script is { } script ? ThroughScript(finding.Command, script) : WithUrl(finding.Command, answer.Report.Url),
     };
+
+    // The script sends `status` to a silo, and `vault status` to the vault process.
+    private static string ThroughScript(string? command, string script) =>
+        command?.Split(' ', 2) is ["pim", var arguments] ? $"{script} {arguments}" : $"{script} vault status";
+
+    // `pim vault prune` opens the vault itself, and has no --url.
+    private static string WithUrl(string? command, string url) =>
+        command is not null && command.Contains(PruningCommandLine.Plain, StringComparison.Ordinal) ? command : $"{command ?? "pim status"} --url {url}";
 
     // Versions before 0.6.0 report only metrics.
     private static IEnumerable<HealthFinding> JudgeOlderProcess(VaultAnswer answer) =>

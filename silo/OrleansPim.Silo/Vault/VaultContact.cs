@@ -36,6 +36,9 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
     private volatile VaultAnswer _last = new(new VaultContactReport(vault.ToString(), null, 0, new VaultOptions().Interval.TotalSeconds, null));
 
+    /// <inheritdoc cref="VaultAnswer.Script"/>
+    public string? Script { get; init; }
+
     /// <summary>The last answer, with its ages as of now.</summary>
     public VaultAnswer Answer
     {
@@ -46,6 +49,7 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
             {
                 Report = last.Report with { SecondsBehind = (now - (last.Report.CompleteAt ?? _startedAt)).TotalSeconds },
                 SilentFor = now - (last.At ?? _startedAt),
+                Script = Script,
             };
         }
     }
@@ -148,6 +152,9 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
 /// <param name="Report">The state of the contact, without <see cref="VaultContactReport.Trouble"/>.</param>
 internal sealed record VaultAnswer(VaultContactReport Report)
 {
+    /// <summary>What operators run instead of <c>pim</c>, because the process takes no token at its URL; otherwise <see langword="null"/>.</summary>
+    public string? Script { get; init; }
+
     /// <summary>When the process last answered; <see langword="null"/> if it never has.</summary>
     public DateTimeOffset? At { get; init; }
 

@@ -90,7 +90,12 @@ internal static class VaultServiceCollectionExtensions
         if (settings.Node.Role != NodeRole.Silo || string.IsNullOrEmpty(settings.Vault.Url))
             return;
         services.AddSingleton(node => new VaultContact(
-            new Uri(settings.Vault.Url), node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<VaultContact>>()));
+            new Uri(settings.Vault.Url), node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<VaultContact>>())
+        {
+            Script = settings.Node.TokensNeedTls && KubernetesScript.FindNamespace(node.GetRequiredService<IConfiguration>()) is { } name
+                ? KubernetesScript.In(name)
+                : null,
+        });
         services.AddPeriodicJob<VaultContact>();
         services.AddPeriodicJob<VaultMarkPoll>();
     }

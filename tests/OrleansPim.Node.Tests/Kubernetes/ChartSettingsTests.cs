@@ -42,6 +42,8 @@ public sealed class ChartSettingsTests : IDisposable
         var listeners = objects.OfType<V1ConfigMap>().Where(map => map.Data.ContainsKey("Pim__Admin__Url")).ToDictionary(map => map.Name(), map => map.Data);
         Assert.All(listeners.Values, settings => Assert.Equal(mutualTls, settings.ContainsKey("Pim__TokensNeedTls")));
         Assert.Equal(mutualTls, listeners["orleanspim-silo"].Contains(new("Pim__Silo__AdminTlsPort", "8443")));
+        var silo = objects.OfType<V1Deployment>().Single(deployment => deployment.Name() == "orleanspim-silo").Spec.Template.Spec.Containers[0];
+        Assert.Equal(mutualTls, silo.Env.Any(variable => variable.Name == "PIM_KUBERNETES_NAMESPACE"));
         var service = objects.OfType<V1Service>().Single(service => service.Name() == "orleanspim-admin");
         Assert.Equal(mutualTls, service.Spec.Ports.Any(port => port.Port == 8443));
         var policy = objects.OfType<V1NetworkPolicy>().Single(policy => policy.Name() == "orleanspim-silo");

@@ -1,3 +1,5 @@
+using OrleansPim.Silo.Runtime;
+
 namespace OrleansPim.Silo.Hosting.Doctor;
 
 /// <summary>Rewrites a <see cref="Verdict"/> for an operator whose deployment runs in Kubernetes. Pure.</summary>
@@ -5,18 +7,15 @@ namespace OrleansPim.Silo.Hosting.Doctor;
 /// <param name="namespaceName">The namespace of the pod.</param>
 internal sealed class KubernetesAdvice(string namespaceName)
 {
-    /// <summary>The environment variable in which the manifests pass the namespace.</summary>
-    public const string Variable = "PIM_KUBERNETES_NAMESPACE";
-
     private const string Program = "pim ", Export = "export ", Unset = "unset ", KeyOption = " --recovery-key -";
 
     private const string NameVault = "Save a credential that can read and list the vault as ~/pim/reader/vault, and the recovery key as ~/pim/recovery-keys. "
         + "With kustomize, create the Secret orleanspim-vault-reader instead. Only if there never was a vault, set Pim__Vault__Enabled=false for the silos.";
 
-    private string Script => $"k8s/scripts/pim.sh {namespaceName} ";
+    private string Script => $"{KubernetesScript.In(namespaceName)} ";
 
     /// <summary>Returns the advice for this process; <see langword="null"/> outside Kubernetes.</summary>
-    public static KubernetesAdvice? Find(IConfiguration configuration) => configuration[Variable] is { Length: > 0 } name ? new(name) : null;
+    public static KubernetesAdvice? Find(IConfiguration configuration) => KubernetesScript.FindNamespace(configuration) is { } name ? new(name) : null;
 
     /// <summary>Returns the verdict of <see cref="Triage"/>, with commands for the script.</summary>
     public Verdict Decide(Situation found, CommandLines lines)

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Diagnoses;
 using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.StatusPage;
 using OrleansPim.Silo.Vault;
 using OrleansPim.Tests.Tidy;
@@ -201,6 +202,21 @@ public sealed class AdviserTests
 
         Assert.Contains("01 or 02", finding.Sentence, StringComparison.Ordinal);
         Assert.Equal("pim vault prune --recovery-key FILE", finding.Command);
+    }
+
+    [Theory]
+    [InlineData("pim vault forks", "k8s/scripts/pim.sh east vault forks")]
+    [InlineData("pim vault prune", "k8s/scripts/pim.sh east vault prune")]
+    [InlineData(null, "k8s/scripts/pim.sh east vault status")]
+    public void Command_for_a_vault_process_that_takes_no_token_at_its_url_uses_the_script(string? reported, string expected)
+    {
+        var answer = new VaultAnswer(new VaultContactReport("http://vault/", null, 0, 300, Silence: null))
+        {
+            Findings = [FindingKind.VaultForked.Report("It has forked.") with { Command = reported }],
+            Script = KubernetesScript.In("east"),
+        };
+
+        Assert.Equal(expected, Assert.Single(Adviser.JudgeVaultProcess(answer)).Command);
     }
 
     [Fact]
