@@ -73,7 +73,13 @@ public sealed partial class NewerSettingsTests
 
     /// <summary>If this fails, rename the new setting: a process that was rolled back would refuse it.</summary>
     [Fact]
-    public void No_new_setting_looks_misspelt_to_the_latest_release() => Assert.DoesNotContain(Current.All.Except(Released().All), Released().IsMisspelt);
+    public void No_new_setting_looks_misspelt_or_protected_to_the_latest_release()
+    {
+        var added = Current.All.Except(Released().All).Select(name => $"--{name}=1");
+        var configuration = new ConfigurationBuilder().AddCommandLine([$"--{Newer}", .. added]).Build();
+
+        Assert.Empty(UnknownSettings.Find(Released(), configuration).Refusals);
+    }
 
     private static SettingNames Released() => new(Repository.Read(ReleasedNames).Split('\n', StringSplitOptions.RemoveEmptyEntries));
 
