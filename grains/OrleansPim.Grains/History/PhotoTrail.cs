@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansPim.Contracts.History;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
@@ -14,15 +15,21 @@ internal sealed class PhotoTrail
     // By present folder and name.
     private readonly Dictionary<CollectionId, Dictionary<string, Origin>> _folders = [];
 
+    // The keys of _folders.
+    private ImmutableSortedSet<CollectionId> _ids = ImmutableSortedSet.Create<CollectionId>(CollectionOrder.Instance);
+
     private IEnumerable<(RestoreDifference Place, Origin Origin)> All =>
         from folder in _folders
         from photo in folder.Value
         select (new RestoreDifference(folder.Key, photo.Key), photo.Value);
 
-    /// <summary>Starts to follow the photo that a change of the newest followed entry has added or moved, if any.</summary>
+    /// <summary>Starts to follow the photo that a change of the newest followed entry has added or moved, or notes its edit of such a photo.</summary>
     public void Start(StoredChange change)
     {
-        if (change.After is { Kind: ItemKind.Photo, Item: { Length: > 0 } photo, Place: var place } && change.Before?.Place != place)
+        if (change.After is not { Kind: ItemKind.Photo, Item: { Length: > 0 } photo, Place: var place })
+            return;
+        var known = _folders.GetValueOrDefault(place.Collection)?.GetValueOrDefault(photo.Name);
+        if (change.Before?.Place != place || (known is { RestoredAt: null } && known.Place == place))
             Set(place.Collection, photo.Name, new Origin(place, ItemTag.Of(photo), RestoredAt: null));
     }
 
@@ -46,20 +53,28 @@ internal sealed class PhotoTrail
     /// <summary>Finds the present places of the given photos whose own places are empty.</summary>
     public IEnumerable<RestoreDifference> FindMoved(SubscriberState now, IEnumerable<StoredVersion> added)
     {
-        var emptied = added.Select(photo => photo.Place).Where(place => StoredVersion.At(now, place) is null).ToHashSet();
-        return All.Where(photo => emptied.Contains(photo.Origin.Place) && StoredVersion.At(now, photo.Place) is not null).Select(photo => photo.Place);
+        var gone = added.Where(photo => StoredVersion.At(now, photo.Place) is null).Select(KeyOf).ToHashSet();
+        return from photo in All
+               where gone.Contains((photo.Origin.Place, photo.Origin.Tag)) && StoredVersion.At(now, photo.Place) is not null
+               select photo.Place;
     }
 
     /// <summary>Finds the deleted photos that a restore has returned, under their own or a numbered name, and that still exist.</summary>
+    /// <param name="deleted">The photos to look for.</param>
+    /// <param name="allDeleted">All photos that are known to have been deleted. One that returned under its own name is not the return of a twin.</param>
     /// <returns>Each of them with its present place.</returns>
-    public IEnumerable<(StoredVersion Photo, RestoreDifference Place)> FindReturned(IEnumerable<StoredVersion> deleted)
+    public IEnumerable<(StoredVersion Photo, RestoreDifference Place)> FindReturned(IEnumerable<StoredVersion> deleted, IEnumerable<StoredVersion> allDeleted)
     {
+        var owned = allDeleted.Select(KeyOf).ToHashSet();
         var restored = All.Where(photo => photo.Origin.RestoredAt is not null).ToLookup(photo => (photo.Origin.Place.Collection, photo.Origin.Tag));
         return from photo in deleted
                from copy in restored[(photo.Place.Collection, ItemTag.Of(photo.Item!))]
                where copy.Origin.RestoredAt > photo.Item!.Sequence && PhotoNames.IsFormOf(copy.Origin.Place.Item!, photo.Item.Name)
+               where copy.Origin.Place == photo.Place || !owned.Contains((copy.Origin.Place, copy.Origin.Tag))
                select (photo, copy.Place);
     }
+
+    private static (RestoreDifference Place, ItemTag Tag) KeyOf(StoredVersion photo) => (photo.Place, ItemTag.Of(photo.Item!));
 
     private void Follow(Mutation mutation)
     {
@@ -72,7 +87,7 @@ internal sealed class PhotoTrail
         if (mutation.CollectionTransferred is not { Copy: false } transfer)
             return;
         foreach (var (id, photos) in TakeTree(transfer.Key.ToId()))
-            _folders[FolderTree.Renamed(id, transfer.Key.ToId(), transfer.Destination.ToId())] = photos;
+            SetFolder(FolderTree.Renamed(id, transfer.Key.ToId(), transfer.Destination.ToId()), photos);
     }
 
     private void Move(ItemMoved move)
@@ -86,8 +101,18 @@ internal sealed class PhotoTrail
     private void Set(CollectionId folder, string name, Origin origin)
     {
         if (!_folders.TryGetValue(folder, out var photos))
-            _folders[folder] = photos = new Dictionary<string, Origin>(StringComparer.Ordinal);
+        {
+            photos = new Dictionary<string, Origin>(StringComparer.Ordinal);
+            SetFolder(folder, photos);
+        }
+
         photos[name] = origin;
+    }
+
+    private void SetFolder(CollectionId folder, Dictionary<string, Origin> photos)
+    {
+        _folders[folder] = photos;
+        _ids = _ids.Add(folder);
     }
 
     private Origin? Take(CollectionId folder, string name) =>
@@ -95,12 +120,16 @@ internal sealed class PhotoTrail
 
     private List<KeyValuePair<CollectionId, Dictionary<string, Origin>>> TakeTree(CollectionId top)
     {
-        var tree = _folders.Where(folder => FolderTree.Contains(top, folder.Key)).ToList();
+        var tree = FolderTree.Among(_ids, top).Select(id => KeyValuePair.Create(id, _folders[id])).ToList();
         foreach (var folder in tree)
+        {
             _folders.Remove(folder.Key);
+            _ids = _ids.Remove(folder.Key);
+        }
+
         return tree;
     }
 
-    /// <summary>Where a photo was first seen, its bytes then, and the entry if a restore stored it.</summary>
+    /// <summary>Where a photo was first seen, the bytes that the given changes or a restore left there, and the entry if a restore stored it.</summary>
     private sealed record Origin(RestoreDifference Place, ItemTag Tag, long? RestoredAt);
 }

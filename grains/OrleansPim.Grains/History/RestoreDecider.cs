@@ -23,6 +23,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
     private int _bytes;
     private int _restored;
     private int _removed;
+    private int _numbered;
 
     // Whether the current difference did not fit completely, so that the next entry must continue with it.
     private bool _isCut;
@@ -49,7 +50,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         // Differences that need no change are skipped now. They produce no further entry, so a finished restore would otherwise look interrupted.
         while (next < differences.Count && !decider._isCut && !new RestoreDecider(decider._state, past, scope, stamp).HasToChange(differences[next]))
             next++;
-        return new RestoreStep(decider._mutations, decider._restored, decider._removed, next, next == differences.Count);
+        return new RestoreStep(decider._mutations, decider._restored, decider._removed, next, next == differences.Count) { Numbered = decider._numbered };
     }
 
     private bool HasToChange(RestoreDifference difference)
@@ -256,6 +257,9 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         if (isWhole || existing is null || !RestoreComparison.IsSameVersion(existing, item) || scope.TakesBackAnswers(existing, item))
         {
             _restored += Counted(then.Id, 1);
+
+            // Only PhotoReturns gives an item a name that the past state lacks.
+            _numbered += then.Items.Find(item.Name) is null ? 1 : 0;
             var put = item.Clone();
             put.Properties = isWhole ? put.Properties : null;
             Do(new Mutation { ItemPut = new ItemPut { Key = then.Stored.Key, Item = put } });
@@ -305,6 +309,7 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
     {
         if (new PhotoReturns(_state, then, scope).FindMoveAside(name, photo) is not { } move)
             return false;
+        _numbered++;
         Do(move);
         return true;
     }

@@ -8,4 +8,8 @@ namespace OrleansPim.Grains.History;
 /// <param name="Removed">The number of deleted items.</param>
 /// <param name="Next">The index of the difference at which the next step starts.</param>
 /// <param name="IsLast">Whether all differences have been processed.</param>
-internal sealed record RestoreStep(IReadOnlyList<Mutation> Mutations, int Restored, int Removed, int Next, bool IsLast);
+internal sealed record RestoreStep(IReadOnlyList<Mutation> Mutations, int Restored, int Removed, int Next, bool IsLast)
+{
+    /// <summary>The number of photos that get a numbered name.</summary>
+    public int Numbered { get; init; }
+}

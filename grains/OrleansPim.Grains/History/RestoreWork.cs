@@ -1,5 +1,4 @@
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.History;
 
@@ -85,7 +84,7 @@ internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
                 next = step.Next;
                 foreach (var mutation in step.Mutations)
                     _leftOut.Follow(mutation);
-                _numbered += step.Mutations.Count(GivesNumber);
+                _numbered += step.Numbered;
                 Done = Math.Max(Done, next);
                 if (step.Mutations.Count == 0)
                     continue;
@@ -97,10 +96,6 @@ internal sealed class RestoreWork(SubscriberState past, RestoreScope scope)
 
         LeftOut = await _leftOut.FindAsync(compared, cancellationToken);
     }
-
-    // Only PhotoReturns moves an item, or stores one under a name that the past state lacks.
-    private bool GivesNumber(Mutation mutation) => mutation.ItemMoved is not null
-        || (mutation.ItemPut is { } put && StoredVersion.At(past, new RestoreDifference(put.Key.ToId(), put.Item.Name)) is null);
 }
 
 /// <summary>Iterates over large in-memory sequences in slices, and yields between them so that the grain can serve other calls.</summary>

@@ -16,6 +16,9 @@ internal sealed record ReturnedPhotos(long After, long Last, ImmutableDictionary
 {
     public static ReturnedPhotos None { get; } = new(0, 0, []);
 
+    // The keys of Folders.
+    private ImmutableSortedSet<CollectionId> Ids { get; init; } = ImmutableSortedSet.Create<CollectionId>(CollectionOrder.Instance);
+
     /// <summary>The entry that removed the first photo which a state lacks; <see langword="null"/> if it has them all.</summary>
     public static long? FindFirstMissing(IEnumerable<RemovedItem> removed, SubscriberState now) =>
         removed.Where(item => PhotoScope.Includes(item.Collection) && !item.IsIn(now)).Select(item => (long?)item.Sequence).FirstOrDefault();
@@ -45,13 +48,14 @@ internal sealed record ReturnedPhotos(long After, long Last, ImmutableDictionary
         {
             var photo = new StoredItem { Name = put.Item.Name, TagHigh = put.Item.TagHigh, TagLow = put.Item.TagLow, Sequence = Last };
             var photos = Folders.TryGetValue(put.Key.ToId(), out var known) ? known : ItemIndex.Empty;
-            return this with { Folders = Folders.SetItem(put.Key.ToId(), photos.Put(photo)) };
+            return this with { Folders = Folders.SetItem(put.Key.ToId(), photos.Put(photo)), Ids = Ids.Add(put.Key.ToId()) };
         }
 
         if (mutation.ItemDeleted is { } deletion && Folders.TryGetValue(deletion.Key.ToId(), out var folder))
             return this with { Folders = Folders.SetItem(deletion.Key.ToId(), folder.Bury(deletion.Name, Last)) };
-        if (mutation.CollectionDeleted?.Key.ToId() is { } top)
-            return this with { Folders = Folders.RemoveRange(Folders.Keys.Where(id => FolderTree.Contains(top, id))) };
-        return this;
+        if (mutation.CollectionDeleted?.Key.ToId() is not { } top)
+            return this;
+        var tree = FolderTree.Among(Ids, top).ToList();
+        return this with { Folders = Folders.RemoveRange(tree), Ids = Ids.Except(tree) };
     }
 }

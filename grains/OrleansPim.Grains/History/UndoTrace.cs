@@ -36,6 +36,9 @@ internal sealed class UndoTrace(UndoRequest request)
     private readonly HashSet<RestoreDifference> _vacated = [];
     private readonly List<StoredVersion> _buried = [];
 
+    // The photos that the chosen entries deleted, and that the request does not ask for.
+    private readonly List<StoredVersion> _unchosen = [];
+
     // Where the noted items were, by UID, and photos by their bytes: a deleted item may come back under another name.
     private readonly Dictionary<(CollectionId Collection, string Uid), RestoreDifference> _placesByUid = [];
 
@@ -80,6 +83,8 @@ internal sealed class UndoTrace(UndoRequest request)
         Spend(entry);
         var listed = entry.List();
         _photos.Add(listed);
+        var deletions = listed.Where(change => change is { Before.Kind: ItemKind.Photo, After: null });
+        _unchosen.AddRange(deletions.Where(change => !IsChosen(change)).Select(change => change.Before!));
         var changes = listed.Concat(entry.ListImportLog());
         foreach (var change in changes.Where(change => IsChosen(change) && (request.Deletions?.Any(one => IsPartOf(one, entry, change)) ?? true)))
         {
@@ -178,7 +183,7 @@ internal sealed class UndoTrace(UndoRequest request)
             return [];
 
         // If the chosen changes put something into the present place, their undo may remove it.
-        var returned = Trail.FindReturned(DeletedPhotos.Where(photo => !IsRecognized(photo)))
+        var returned = Trail.FindReturned(DeletedPhotos.Where(photo => !IsRecognized(photo)), DeletedPhotos.Concat(_unchosen))
             .Where(found => _notes.GetValueOrDefault(found.Place).After is null).ToList();
         var photos = new HashSet<StoredVersion>(returned.Select(found => found.Photo), ReferenceEqualityComparer.Instance);
         _buried.RemoveAll(photos.Contains);

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace OrleansPim.Grains.State;
 
 /// <summary>Navigates photo folders, which are nested by their path names. Other collections are not nested. Pure.</summary>
@@ -13,6 +15,16 @@ internal static class FolderTree
     {
         var below = Below(state, top);
         return state.FindCollection(top) is { } own ? below.Prepend(own) : below;
+    }
+
+    /// <summary>Finds a collection and its descendants among ids in <see cref="CollectionOrder"/>, without a visit of the others.</summary>
+    public static IEnumerable<CollectionId> Among(ImmutableSortedSet<CollectionId> ids, CollectionId top)
+    {
+        if (ids.Contains(top))
+            yield return top;
+        var found = ids.IndexOf(FirstBelow(top));
+        for (var index = found < 0 ? ~found : found; index < ids.Count && Contains(top, ids[index]); index++)
+            yield return ids[index];
     }
 
     /// <summary>Returns the address books, the calendars and the root folder.</summary>

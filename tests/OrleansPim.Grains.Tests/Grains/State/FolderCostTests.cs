@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using OrleansPim.Contracts.Access;
@@ -118,6 +119,16 @@ public sealed class FolderCostTests
                 Assert.True(world.Change(new DeleteCollection { Collection = folder }).IsCommitted);
             return world;
         }
+    }
+
+    [Theory]
+    [InlineData("a", "a,a/b,a/b/c"), InlineData("a/b", "a/b,a/b/c"), InlineData("b", "b/c"), InlineData("c", "")]
+    [InlineData("", ",a,a b,a/b,a/b/c,a0,b/c")]
+    public void Tree_is_found_among_sorted_ids(string top, string expected)
+    {
+        var ids = ",a,a b,a/b,a/b/c,a0,b/c".Split(',').Select(Folder).Append(CollectionId.Contacts).ToImmutableSortedSet(CollectionOrder.Instance);
+
+        Assert.Equal(expected, string.Join(',', FolderTree.Among(ids, Folder(top)).Select(id => id.Name)));
     }
 
     [Fact]
