@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Ledger;
 
@@ -17,6 +18,9 @@ internal sealed class ReleaseTrace(RevertRequest request)
 
     // The collections as they were when the release deleted them. This includes those that it created, because other writers may have added items.
     private readonly Dictionary<CollectionId, StoredCollection> _deleted = [];
+
+    // The keys of these dictionaries.
+    private ImmutableSortedSet<CollectionId> _ids = ImmutableSortedSet.Create<CollectionId>(CollectionOrder.Instance);
 
     /// <summary>The collections that the release deleted, or whose properties it changed.</summary>
     public IReadOnlySet<CollectionId> DamagedCollections => _collections.Where(noted => noted.Value is not null).Select(noted => noted.Key).Union(_deleted.Keys).ToHashSet();
@@ -76,6 +80,8 @@ internal sealed class ReleaseTrace(RevertRequest request)
 
     private void Follow(CollectionId id, CollectionState? then, CollectionState? now, bool isItsOwn, bool isRestore, long sequence)
     {
+        _ids = _ids.Add(id);
+
         // The items of a moved or copied collection keep their old sequences, so all its names count as changed.
         var isAnother = then?.Stored.CreatedSequence != now?.Stored.CreatedSequence;
         var isChanged = isAnother || !Equals(then?.Stored.Properties, now?.Stored.Properties);
@@ -119,8 +125,9 @@ internal sealed class ReleaseTrace(RevertRequest request)
     // Another writer's deletion or move of a folder also applies to its former contents, so these are not restored.
     private void ForgetBelow(CollectionId top)
     {
-        foreach (var id in _items.Keys.Concat(_collections.Keys).Concat(_deleted.Keys).Where(id => FolderTree.Contains(top, id)).ToHashSet())
+        foreach (var id in FolderTree.Among(_ids, top))
         {
+            _ids = _ids.Remove(id);
             _items.Remove(id);
             _collections.Remove(id);
             _deleted.Remove(id);

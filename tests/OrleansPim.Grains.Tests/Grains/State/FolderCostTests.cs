@@ -8,6 +8,7 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
 using OrleansPim.Contracts.Photos;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Contracts.Sync;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Items;
@@ -98,6 +99,21 @@ public sealed class FolderCostTests
 
         AssertLinear(world => world.Entries.Aggregate(new PhotoTrail(), (trail, entry) => trail.Follow(entry)));
         AssertLinear(world => world.Entries.Aggregate(ReturnedPhotos.None, (returned, entry) => returned.Follow(entry)));
+        AssertLinear(TraceRelease);
+
+        static ReleaseTrace TraceRelease(StateWorld world)
+        {
+            var trace = new ReleaseTrace(new RevertRequest { Release = "another" });
+            var state = SubscriberState.Empty;
+            foreach (var entry in world.Entries)
+            {
+                var after = state.Apply(entry);
+                trace.Follow(state, after, entry);
+                state = after;
+            }
+
+            return trace;
+        }
 
         void AssertLinear(Func<StateWorld, object> follow)
         {
