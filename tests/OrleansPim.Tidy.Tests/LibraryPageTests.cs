@@ -11,6 +11,9 @@ public sealed partial class LibraryPageTests
     // The samples of the later pages continue the program of the first.
     private const string LibraryPages = "docs/build/library.md docs/build/front-end.md docs/reference/library.md";
 
+    // Programs that follow the manual of the latest release must keep compiling, whatever the current pages show.
+    private const string ReleasedSamples = "tests/releases/samples.md";
+
     // What the SDK and Orleans add to every file of a new project.
     private const string ImplicitUsings = """
         global using System;
@@ -31,7 +34,7 @@ public sealed partial class LibraryPageTests
     // As the SDK does: a program may get a newer assembly than the one that a package was made with.
     private static readonly string[] Unheeded = ["CS1701", "CS1702"];
 
-    [Theory, InlineData(LibraryPages, 8), InlineData("docs/build/orleans-providers.md", 2)]
+    [Theory, InlineData(LibraryPages, 8), InlineData("docs/build/orleans-providers.md", 2), InlineData(ReleasedSamples, 14)]
     public void Every_sample_compiles(string pages, int atLeast)
     {
         var programs = Programs(Read(pages)).ToList();

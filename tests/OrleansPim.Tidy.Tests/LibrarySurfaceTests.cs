@@ -23,7 +23,7 @@ public sealed class LibrarySurfaceTests
             Reach(root, reached);
 
         var plumbing = Contracts.Where(type => !IsHidden(type) && !IsGenerated(type) && !reached.Contains(type)).Select(type => type.Name);
-        Assert.False(plumbing.Any(), $"Make these internal or, if they are released, hide them with EditorBrowsable: {string.Join(' ', plumbing)}");
+        Assert.False(plumbing.Any(), $"Make these internal or, if a grain interface names them, hide them: {string.Join(' ', plumbing)}");
     }
 
     private static bool IsHidden(MemberInfo member) => member.GetCustomAttribute<EditorBrowsableAttribute>()?.State == EditorBrowsableState.Never;

@@ -1,11 +1,9 @@
-using System.IO.Compression;
-using System.Xml.Linq;
-
 namespace OrleansPim.Tests.Tidy;
 
 /// <summary>Goal: the arrows of ARCHITECTURE.md are the only ones. Method: read every project file.</summary>
 public sealed class ProjectRules
 {
+    private const string Releases = "tests/releases/";
     private const string Prefix = "OrleansPim.";
 
     // Read: A may reference each of these, and nothing else. Tests may reference anything.
@@ -70,7 +68,7 @@ public sealed class ProjectRules
     [Fact]
     public void Version_is_above_that_of_the_newest_release_and_the_image_has_it()
     {
-        var released = Repository.Files(".nupkg").Where(path => path.StartsWith("tests/PublicInterfaces/", StringComparison.Ordinal)).Select(ReleasedVersion).ToList();
+        var released = Repository.Files(".tar.gz").Where(path => path.StartsWith(Releases, StringComparison.Ordinal)).Select(ReleasedVersion).ToList();
 
         Assert.NotEmpty(released);
         Assert.All(released, version => Assert.True(Version.Parse(Project.Version) > version, $"{Project.Version} was released: raise the version in Directory.Build.props."));
@@ -105,12 +103,8 @@ public sealed class ProjectRules
     public void A_project_that_is_published_along_and_not_restored_is_found(string restored) => Assert.False(new Project("silo/A/A.csproj",
         $"""<Project><Target Name="Along">{restored}<MSBuild Projects="a.csproj" Targets="Publish" /></Target></Project>""").PublishedAlong.Single().IsRestored);
 
-    private static Version ReleasedVersion(string path)
-    {
-        using var package = ZipFile.OpenRead(Path.Combine(Repository.Root, path));
-        using var about = package.Entries.Single(entry => entry.Name.EndsWith(".nuspec", StringComparison.Ordinal)).Open();
-        return Version.Parse(XDocument.Load(about).Descendants().Single(element => element.Name.LocalName == "version").Value);
-    }
+    // The first two releases are 0.1.0a and 0.1.0b.
+    private static Version ReleasedVersion(string fixture) => Version.Parse(fixture[Releases.Length..^".tar.gz".Length].TrimEnd('a', 'b'));
 
     private static IEnumerable<string> ForbiddenArrows(Project project)
     {

@@ -32,16 +32,11 @@ public sealed class PackedFolder : IAsyncLifetime
         return await ShortProgram.RunAsync(start, limit.Token);
     }
 
-    /// <summary>Packs a project, or all of them.</summary>
-    /// <param name="project">Relative to the checkout.</param>
-    /// <param name="options">Further ones.</param>
-    public Task<(int ExitCode, string Output)> PackAsync(string project, params string[] options) =>
-        RunAsync(["pack", project, "--no-build", "--configuration", Checkout.Build, $"-p:PackageOutputPath={Path}", "--nologo", .. options]);
-
     /// <inheritdoc/>
     public async ValueTask InitializeAsync()
     {
-        var (code, output) = await PackAsync("OrleansPim.sln");
+        var (code, output) = await RunAsync(
+            "pack", "OrleansPim.sln", "--no-build", "--configuration", Checkout.Build, $"-p:PackageOutputPath={Path}", "--nologo");
         Assert.True(code == 0, output);
     }
 

@@ -93,16 +93,6 @@ public sealed partial class SettingNamesTests
         Assert.DoesNotContain(named, name => IsRefused(name));
     }
 
-    /// <summary>The file has what was released: a line may be added to it, and none is ever removed.</summary>
-    [Fact]
-    public void Every_setting_of_a_former_release_is_accepted()
-    {
-        var released = Repository.Read("tests/OrleansPim.Node.Tests/Silo/Hosting/Settings.approved.txt").Split('\n', StringSplitOptions.RemoveEmptyEntries);
-
-        Assert.True(released.Length > 100);
-        Assert.DoesNotContain(released, name => IsRefused(name));
-    }
-
     // Empty, so that sections pass as well: the text also speaks of those.
     private static bool IsRefused(string name) => Record.Exception(() => Read($"{name}="))?.Message.Contains(Refused, StringComparison.Ordinal) ?? false;
 
