@@ -200,7 +200,7 @@ internal sealed class VaultWriter : IAsyncDisposable
             await _keys.RenewAsync(startedAt, cancellationToken);
         await _cache.SaveAsync(Index, cancellationToken);
         if (_listing.IsStarted || (startedAt - _lookedAt).Duration() >= LookInterval)
-            await LookAroundAsync(regions, startedAt, cancellationToken);
+            await LookAroundAsync(startedAt, cancellationToken);
         return run with { Packs = sink.Written };
     }
 
@@ -369,19 +369,19 @@ internal sealed class VaultWriter : IAsyncDisposable
         Unsealed = [.. Unsealed.Except(files, StringComparer.Ordinal)];
     }
 
-    private async Task LookAroundAsync(LedgerSettings regions, DateTimeOffset now, CancellationToken cancellationToken)
+    private async Task LookAroundAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         _listing.Pause = Pace.Pause;
-        var listing = await _listing.AdvanceAsync(
-            stop => DailyListing.ReadAsync(regions, _store, _keys, Index, _cache.Scratch, stop), Patience, cancellationToken);
+        var listing = await _listing.AdvanceAsync(stop => DailyListing.ReadAsync(_store, Index, _cache.Scratch, stop), Patience, cancellationToken);
 
         // A new recovery key brings new seals, and a listing that began before it does not trust the newer packs.
         if (listing is null || listing.Seals.Id != _keys.Seals.Id)
             return;
-        var hasAdopted = await _keys.AdoptAsync(listing.Proven, now, cancellationToken);
-        var packs = listing.UnsealedPacks.Where(name => !listing.Proven.ContainsKey($"{PackName.Folder}/{name}"));
+
+        // No other file is known to be genuine, so this adopts only the key sheets that have nothing but trusted keys.
+        var hasAdopted = await _keys.AdoptAsync(new Dictionary<string, string>(), now, cancellationToken);
         _lacksPacks = listing.LacksPacks;
-        Unsealed = await VaultInventory.FindUnsealedAsync(_store, hasAdopted ? _keys.Seals : listing.Seals, packs, cancellationToken);
+        Unsealed = await VaultInventory.FindUnsealedAsync(_store, hasAdopted ? _keys.Seals : listing.Seals, listing.UnsealedPacks, cancellationToken);
         await AdoptAsync(await ServiceSecrets.FindKnownAsync(_store, _keys.Seals, Unsealed, cancellationToken), cancellationToken);
         _lookedAt = now;
     }

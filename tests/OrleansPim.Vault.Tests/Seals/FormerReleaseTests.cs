@@ -1,10 +1,8 @@
-using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Intake;
 using OrleansPim.Tests.Vault.Restoring;
-using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Recovery;
 
@@ -55,7 +53,7 @@ public sealed class FormerReleaseTests : IDisposable
 
     /// <summary>As while the vault's process is upgraded, and after a way back that took a while.</summary>
     [Fact]
-    public Task What_it_adds_beside_this_release_counts_with_the_next_run() => GrainScheduler.RunAsync(async () =>
+    public Task What_it_adds_beside_this_release_is_reported_and_backed_up_again_from_the_regions() => GrainScheduler.RunAsync(async () =>
     {
         await LiveAsync();
         for (var day = 0; day < 3; day++)
@@ -72,44 +70,8 @@ public sealed class FormerReleaseTests : IDisposable
         Assert.Empty(await _ann.KeepAsync());
 
         var index = await _vault.ReadIndexAsync();
-        Assert.Empty(index.Unsealed);
+        Assert.Equal(4, index.Unsealed.Count);
         Assert.Single(index.Subscribers["ann"].Content);
-        Assert.Equal(await _ann.ReadContentsAsync(), VaultedSubscriber.ContentsOf(await VaultReplay.RunAsync(_vault.Store, "ann")));
-    });
-
-    /// <summary>Somebody has taken its changes, which the regions confirm, and put rubbish in the place of a photo.</summary>
-    [Fact]
-    public Task A_pack_whose_photo_is_not_what_it_says_does_not_count_for_its_changes() => GrainScheduler.RunAsync(async () =>
-    {
-        await LiveAsync();
-        await _ann.PutPhotoAsync();
-        await KeepAsFormerAsync();
-        var pack = (await AllFooters.ReadAsync(new FormerRelease(_vault.Store), Stop)).Packs[^1];
-        var bytes = await File.ReadAllBytesAsync(_vault.PathOf(pack), Stop);
-        bytes[pack.Footer.Pieces.Single(piece => piece.Kind == PieceKind.Content).Offset + 20] ^= 1;
-        var forged = new PackName(pack.Name.Time.AddMilliseconds(1), BlobHash.Of(bytes));
-        await File.WriteAllBytesAsync(Path.Combine(_vault.Root, forged.Path), bytes, Stop);
-
-        await _ann.KeepAsync();
-
-        Assert.Equal([$"{forged}"], (await _vault.ReadIndexAsync()).Unsealed);
-    });
-
-    /// <summary>Ann is new, so it makes a key for her, on a sheet that has no seal.</summary>
-    [Fact]
-    public Task The_keys_that_it_makes_beside_this_release_are_kept_and_nobody_is_told_of_forgers() => GrainScheduler.RunAsync(async () =>
-    {
-        await _ann.KeepAsync();
-        await LiveAsync(asFormer: true);
-        var sheets = Directory.GetFiles(Path.Combine(_vault.Root, KeySheet.Folder));
-        Assert.NotEmpty(sheets);
-        var kept = new KeptVault(_ann, _vault);
-
-        await kept.RunAsync();
-
-        Assert.Empty(await kept.AskAsync(writer => Task.FromResult(writer.Unsealed)));
-        Assert.Empty((await _vault.ReadIndexAsync()).Unsealed);
-        Array.ForEach(sheets, File.Delete);
         Assert.Equal(await _ann.ReadContentsAsync(), VaultedSubscriber.ContentsOf(await VaultReplay.RunAsync(_vault.Store, "ann")));
     });
 
