@@ -668,18 +668,15 @@ tests:
     alert_rule_test:
       - {alertname: PimMaintenanceOverdue, eval_time: 90m, exp_alerts: []}
 
-  - name: Each process has one version, also one that reports none
+  - name: Each process has one version
     interval: 5m
     input_series:
       - {series: 'pim_build_info{job="orleanspim-silo",instance="new",version="0.5.0"}', values: 1x2}
-      - {series: 'pim_ready{job="orleanspim-silo",instance="new"}', values: 1x2}
-      - {series: 'pim_ready{job="orleanspim-silo",instance="old"}', values: 0x2}
     promql_expr_test:
       - expr: pim:version:info
         eval_time: 5m
         exp_samples:
           - {labels: 'pim:version:info{job="orleanspim-silo",instance="new",version="0.5.0"}', value: 1}
-          - {labels: 'pim:version:info{job="orleanspim-silo",instance="old",version="before 0.5.0"}', value: 1}
 
   - name: PimVersionsMixed fires after two days
     interval: 5m

@@ -38,9 +38,7 @@ spec:
             / (sum by (namespace) (rate(pim_commits_total{outcome!="conflict"}[3d])) > 0)
         # One series for each process, to join any metric with: `... * on (namespace, job, instance) group_left (version) pim:version:info`.
         - record: pim:version:info
-          expr: |
-            topk by (namespace, job, instance) (1, pim_build_info)
-            or on (namespace, job, instance) label_replace(group by (namespace, job, instance) (pim_ready), "version", "before 0.5.0", "", "")
+          expr: topk by (namespace, job, instance) (1, pim_build_info)
         # The number of scrape targets, up or down.
         - record: pim:processes:count
           expr: count by (namespace, job) (up{job=~".*orleanspim.*"})

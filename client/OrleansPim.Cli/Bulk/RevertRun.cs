@@ -23,32 +23,7 @@ internal sealed record RevertRun(string Release, IReadOnlyList<RevertReport> Rev
         var run = await ListRun<RevertReport>.RunAsync(client, ids, isDryRun: false, RevertAsync, printer, cancellationToken).ConfigureAwait(false);
         return new RevertRun(release, run.Done, run.Failures);
 
-        async Task<IReadOnlyList<SubscriberOutcome<RevertReport>>> RevertAsync(AdministrationClient node, IReadOnlyList<string> some, CancellationToken stop)
-        {
-            try
-            {
-                return await node.RevertAsync(some, release, since, until, stop).ConfigureAwait(false);
-            }
-            catch (AdministrationException exception) when (exception.Error == AdministrationError.NotFound)
-            {
-                // Silos of an older release took the place of the bad ones, and revert for one subscriber at a time.
-                var outcomes = new List<SubscriberOutcome<RevertReport>>();
-                foreach (var id in some)
-                    outcomes.Add(await RevertOneAsync(id).ConfigureAwait(false));
-                return outcomes;
-            }
-        }
-
-        async Task<SubscriberOutcome<RevertReport>> RevertOneAsync(string id)
-        {
-            try
-            {
-                return new SubscriberOutcome<RevertReport>(id, await client.RevertAsync(id, release, since, until, cancellationToken).ConfigureAwait(false), Failure: null);
-            }
-            catch (AdministrationException exception) when (exception.Error is not (AdministrationError.Denied or AdministrationError.Unreachable))
-            {
-                return new SubscriberOutcome<RevertReport>(id, Report: null, exception.Message);
-            }
-        }
+        Task<IReadOnlyList<SubscriberOutcome<RevertReport>>> RevertAsync(AdministrationClient node, IReadOnlyList<string> some, CancellationToken stop) =>
+            node.RevertAsync(some, release, since, until, stop);
     }
 }

@@ -18,7 +18,7 @@ internal static class StatusCommand
             command,
             (client, _, cancellationToken) => ReadAsync(client, context.Environment.Time, cancellationToken),
             static (printer, report) => StatusTable.Print(printer, report),
-            static report => FindingText.Judge(OlderReports.FindingsOf(report)));
+            static report => FindingText.Judge(FindingText.Require(report.Findings)));
         return command;
     }
 
@@ -33,7 +33,7 @@ internal static class StatusCommand
         }
         catch (Exception exception) when (exception is AdministrationException || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            // The vault process and older versions have no process list, nor has a silo that has not joined a cluster yet.
+            // The vault process has no process list, nor has a silo that has not joined a cluster yet.
             return report;
         }
     }

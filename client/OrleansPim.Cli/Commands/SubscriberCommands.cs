@@ -61,16 +61,8 @@ internal static class SubscriberCommands
     private static async Task<IReadOnlyList<SubscriberOutcome<RestoreReport>>> LookAsync(
         AdministrationClient client, string id, RestoreOrder order, CancellationToken cancellationToken)
     {
-        try
-        {
-            var report = await client.PreviewRestoreAsync(id, order, cancellationToken).ConfigureAwait(false);
-            return [new SubscriberOutcome<RestoreReport>(id, report.Sequence == report.Before ? null : report, Failure: null)];
-        }
-        catch (AdministrationException exception) when (exception.Error is AdministrationError.Denied or AdministrationError.Unexpected)
-        {
-            // An older version offers the preview only as the dry run of a list.
-            return await client.RestoreAsync([id], order, isDryRun: true, cancellationToken).ConfigureAwait(false);
-        }
+        var report = await client.PreviewRestoreAsync(id, order, cancellationToken).ConfigureAwait(false);
+        return [new SubscriberOutcome<RestoreReport>(id, report.Sequence == report.Before ? null : report, Failure: null)];
     }
 
     private static Command Undelete(CommandContext context)

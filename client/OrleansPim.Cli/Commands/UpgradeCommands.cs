@@ -42,18 +42,8 @@ internal static class UpgradeCommands
 
     private static async Task EstimateAsync(AdministrationClient client, CliEnvironment environment, CancellationToken cancellationToken)
     {
-        string text;
-        try
-        {
-            text = RotateKeyCommand.DescribeRewrite(await client.GetKeysAsync(cancellationToken).ConfigureAwait(false));
-        }
-        catch (AdministrationException exception)
-        {
-            // A silo of 0.5.0 can finalize, but has no estimate.
-            text = $"Every blob in the regions is rewritten; docs/reference/bill.md has the time and the price. The silo gave no estimate: {exception.Message}";
-        }
-
-        await environment.Error.WriteLineAsync(text, CancellationToken.None).ConfigureAwait(false);
+        var keys = await client.GetKeysAsync(cancellationToken).ConfigureAwait(false);
+        await environment.Error.WriteLineAsync(RotateKeyCommand.DescribeRewrite(keys), CancellationToken.None).ConfigureAwait(false);
     }
 
     private static async Task ConfirmAsync(CliEnvironment environment, CancellationToken cancellationToken)

@@ -43,7 +43,8 @@ internal static class VaultCommands
         report is { Healthy: true, CompleteAt: not null, Unexamined: 0 } ? ExitCode.Ok : ExitCode.Failed;
 
     /// <summary>Before its first complete run, a vault has no finding, but may still be empty.</summary>
-    public static ExitCode JudgeStatus(VaultReport report) => report.CompleteAt is null ? ExitCode.Failed : FindingText.Judge(OlderReports.FindingsOf(report));
+    public static ExitCode JudgeStatus(VaultReport report) =>
+        report.CompleteAt is null ? ExitCode.Failed : FindingText.Judge(FindingText.Require(report.Findings));
 
     public static void Print(Printer printer, VaultReport report)
     {

@@ -5,6 +5,11 @@ namespace OrleansPim.Cli.Output;
 /// <summary>Prints health findings, and derives the exit code from them.</summary>
 internal static class FindingText
 {
+    /// <summary>Returns a report's findings. A missing list must not pass for a healthy one.</summary>
+    /// <exception cref="CliException">The report has no list.</exception>
+    public static IReadOnlyList<HealthFinding> Require(IReadOnlyList<HealthFinding>? findings) => findings ?? throw new CliException(
+        ExitCode.Failed, "The process reports no health findings, so it is older than 0.6.0. Upgrade it, or use the pim of its version.");
+
     /// <summary>Prints each finding with its next step and command.</summary>
     /// <param name="printer">The output.</param>
     /// <param name="findings">The findings.</param>

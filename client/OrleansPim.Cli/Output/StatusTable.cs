@@ -28,7 +28,7 @@ internal static class StatusTable
         }
 
         printer.Show(table);
-        var findings = OlderReports.FindingsOf(report);
+        var findings = FindingText.Require(report.Findings);
         if (report.SettingsFault is not null)
         {
             // The regions may be intact: every other problem that this process reports follows from its wrong settings.
@@ -48,7 +48,7 @@ internal static class StatusTable
         if (report.Vault is { } vault)
             printer.Line(VaultText.Summarize(vault));
         if (report.VaultElsewhere is { Silence: null } elsewhere)
-            printer.Line((elsewhere with { Trouble = null }).Describe());
+            printer.Line(elsewhere.Describe());
         FindingText.Print(printer, findings);
         printer.Line($"{report.Voting} of {report.Replicas} regions have a vote; the quorum is {report.Quorum}. {FindingText.Verdict(findings)}");
     }

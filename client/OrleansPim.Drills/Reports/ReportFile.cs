@@ -6,6 +6,7 @@ namespace OrleansPim.Drills.Reports;
 internal static class ReportFile
 {
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web) { WriteIndented = true };
+    private static readonly JsonSerializerOptions Strict = new(Options) { RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true };
 
     /// <summary>Writes both files.</summary>
     /// <param name="folder">The output folder.</param>
@@ -21,35 +22,12 @@ internal static class ReportFile
         return page;
     }
 
-    /// <summary>Reads the JSON file. Fields that an older version did not write become empty.</summary>
+    /// <summary>Reads the JSON file.</summary>
     /// <exception cref="JsonException">The file is not a valid report.</exception>
     public static IReadOnlyList<DrillReport> Read(string path)
     {
-        var reports = JsonSerializer.Deserialize<List<DrillReport?>>(File.ReadAllText(path), Options)
+        var reports = JsonSerializer.Deserialize<List<DrillReport?>>(File.ReadAllText(path), Strict)
             ?? throw new JsonException("A report must be a JSON array.");
-        return [.. reports.Select(Complete)];
+        return [.. reports.Select(report => report ?? throw new JsonException("A report must be a JSON array of drills."))];
     }
-
-    private static DrillReport Complete(DrillReport? report) => report?.Drill is { Name: not null, Injection: not null }
-        ? report with
-        {
-            Regions = report.Regions ?? [],
-            Reason = report.Reason ?? string.Empty,
-            Figures = report.Figures is { } figures ? Complete(figures) : null,
-            Checks = report.Checks ?? [],
-            Lost = report.Lost ?? [],
-            Findings = report.Findings ?? [],
-            Marks = report.Marks ?? [],
-            Seconds = report.Seconds ?? [],
-            Health = report.Health ?? [],
-            History = report.History ?? string.Empty,
-        }
-        : throw new JsonException("A report must be a JSON array of drills with their names and injections.");
-
-    private static DrillFigures Complete(DrillFigures figures) => figures with
-    {
-        AcknowledgedByDoor = figures.AcknowledgedByDoor ?? new Dictionary<string, int>(),
-        AlertsFired = figures.AlertsFired ?? [],
-        Monitoring = figures.Monitoring is { } monitoring ? monitoring with { Fired = monitoring.Fired ?? [], Earlier = monitoring.Earlier ?? [] } : null,
-    };
 }

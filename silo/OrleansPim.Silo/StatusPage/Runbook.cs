@@ -13,14 +13,6 @@ internal sealed partial record Runbook(string Name, string Text)
     /// <summary>All runbooks, by the name of the alert.</summary>
     public static IReadOnlyDictionary<string, Runbook> All { get; } = Load();
 
-    /// <summary>The causes that it lists before its first section.</summary>
-    public IEnumerable<string> Causes => Text.Split('\n').TakeWhile(line => !line.StartsWith("## ", StringComparison.Ordinal)).SelectMany(CausesOf);
-
-    /// <summary>Finds the runbook of an alert.</summary>
-    /// <remarks>Before 0.6.0 each cause was an alert, so <c>PimRecovering</c> finds the runbook that lists <c>recovering</c>.</remarks>
-    public static Runbook? Find(string alert) => All.GetValueOrDefault(alert) ?? All.Values.FirstOrDefault(runbook =>
-        runbook.Causes.Any(cause => alert.Equals($"Pim{cause.Replace("-", "", StringComparison.Ordinal)}", StringComparison.OrdinalIgnoreCase)));
-
     /// <summary>The lines under "Never" that apply to all causes or to this one, without their lists of causes.</summary>
     public IReadOnlyList<string> Never(string cause) =>
     [

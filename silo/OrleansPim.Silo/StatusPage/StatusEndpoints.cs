@@ -23,7 +23,7 @@ internal static class StatusEndpoints
 
         // Alerts link to NAME.md, so that their base URL can be a node or a copy of the repository.
         routes.MapMethods("/runbooks/{name}", Methods, Results<ContentHttpResult, NotFound> (string name, HttpContext http) =>
-            Runbook.Find(name.EndsWith(".md", StringComparison.Ordinal) ? name[..^3] : name) is { } runbook
+            Runbook.All.GetValueOrDefault(name.EndsWith(".md", StringComparison.Ordinal) ? name[..^3] : name) is { } runbook
                 ? Page(http, Whole(runbook))
                 : TypedResults.NotFound());
     }

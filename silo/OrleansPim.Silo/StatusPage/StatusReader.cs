@@ -78,7 +78,7 @@ internal sealed class StatusReader(
             Silos = view.Cluster,
             Gateways = view.Gateways,
             SilosConnected = view.Silos,
-            VaultElsewhere = view.VaultElsewhere is { } answer ? Describe(answer) : null,
+            VaultElsewhere = view.VaultElsewhere?.Report,
             OrdersUnapproved = view.People?.Waiting ?? 0,
             Room = view.Room,
             Upgrade = view.Upgrade,
@@ -94,12 +94,6 @@ internal sealed class StatusReader(
 
     /// <summary>The report of a backup run, in a process that keeps the vault.</summary>
     public VaultReport Describe(VaultState state) => Describe(state, Adviser.Judge(Read()));
-
-    // Earlier versions of pim read these two fields.
-    private static VaultContactReport Describe(VaultAnswer answer) =>
-        answer.Report.Silence is null && Adviser.JudgeVaultProcess(answer).FirstOrDefault(one => one is { IsAboutVault: true, IsUnhealthy: true }) is { } first
-            ? answer.Report with { Trouble = first.Sentence, Alert = first.Runbook }
-            : answer.Report;
 
     private VaultReport Describe(VaultState state, IEnumerable<HealthFinding> findings) => VaultReporter.Describe(vault!, state) with
     {

@@ -149,7 +149,7 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
 }
 
 /// <summary>What a silo last heard from its cluster's vault process.</summary>
-/// <param name="Report">The state of the contact, without <see cref="VaultContactReport.Trouble"/>.</param>
+/// <param name="Report">The state of the contact.</param>
 internal sealed record VaultAnswer(VaultContactReport Report)
 {
     /// <summary>What operators run instead of <c>pim</c>, because the process takes no token at its URL; otherwise <see langword="null"/>.</summary>

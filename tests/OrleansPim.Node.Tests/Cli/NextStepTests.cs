@@ -12,7 +12,7 @@ public sealed class NextStepTests
     {
         using var output = new StringWriter();
         var regions = Enumerable.Range(0, isShrink ? 5 : 3).Select(index => new RegionReport($"r{index}", true, index < 3, true, null, "", null, null));
-        var report = new RegionsReport(3, 2, 3, HasQuorum: true, Healthy: true, [.. regions]);
+        var report = new RegionsReport(3, 2, 3, HasQuorum: true, Healthy: true, [.. regions]) { Findings = [] };
 
         if (isShrink)
             ResizeCommand.Print(new Printer(output, output), report);

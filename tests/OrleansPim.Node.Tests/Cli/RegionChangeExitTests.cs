@@ -33,7 +33,8 @@ public sealed class RegionChangeExitTests
 
     private static RegionsReport Voting(string voters) => new(
         voters.Length, (voters.Length / 2) + 1, voters.Length, HasQuorum: true, Healthy: false,
-        [.. Five.Select(name => new RegionReport(name, true, voters.Contains(name, StringComparison.Ordinal), true, null, string.Empty, null, null))]);
+        [.. Five.Select(name => new RegionReport(name, true, voters.Contains(name, StringComparison.Ordinal), true, null, string.Empty, null, null))])
+    { Findings = [] };
 
     private static async Task<CommandLine> RunAsync(RegionsReport first, RegionsReport last, params string[] arguments)
     {

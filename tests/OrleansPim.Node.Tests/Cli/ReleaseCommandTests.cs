@@ -1,10 +1,6 @@
-using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using OrleansPim.Cli;
-using OrleansPim.Cli.Bulk;
 using OrleansPim.Client;
-using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Items;
@@ -93,22 +89,6 @@ public sealed class ReleaseCommandTests(RunningNode node)
         Assert.Contains("Replace all silos of that version first", refused.Output, StringComparison.Ordinal);
     }
 
-    /// <summary>The good silos that take the place of bad ones may be those of the release before.</summary>
-    [Fact]
-    public async Task Silo_that_reverts_for_no_list_is_asked_for_one_subscriber_after_the_other()
-    {
-        Assert.Equal(0, (await CommandLine.RunAsync(node, "subscriber", "add", "cli-former")).ExitCode);
-        using var http = new HttpClient(new FormerRoutes()) { BaseAddress = node.Administration };
-        var client = new AdministrationClient(http, node.Token);
-        var progress = new SubscriberProgress(client, new CliEnvironment(TextWriter.Null, TextWriter.Null, _ => null, "."));
-
-        var run = await RevertRun.RunAsync(
-            client, Bad, since: null, until: null, ["cli-former", "cli-nobody"], progress, printer: null, TestContext.Current.CancellationToken);
-
-        Assert.Equal(["cli-nobody: No such subscriber was ever provisioned."], run.Failures);
-        Assert.Equal("cli-former", Assert.Single(run.Reverted).Id);
-    }
-
     /// <summary>Found by use: whoever shortened the name as the manual does was told that all items are as they were before the release.</summary>
     [Fact]
     public async Task A_release_that_wrote_nothing_is_not_said_to_be_undone()
@@ -146,11 +126,4 @@ public sealed class ReleaseCommandTests(RunningNode node)
         var content = ChangeDecider.Decide(ledger.Decided, request, now).Content ?? throw new InvalidOperationException("The change was refused.");
         await ledger.AppendAsync(new EntryDraft(now, request.Device.Value, request.RequestId.Value, content), CancellationToken.None);
     });
-
-    /// <summary>A node as it was before lists could be reverted.</summary>
-    private sealed class FormerRoutes() : DelegatingHandler(new HttpClientHandler())
-    {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-            request.RequestUri!.AbsolutePath == "/admin/revert" ? new HttpResponseMessage(HttpStatusCode.NotFound) : await base.SendAsync(request, cancellationToken);
-    }
 }

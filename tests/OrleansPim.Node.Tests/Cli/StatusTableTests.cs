@@ -1,45 +1,17 @@
 using OrleansPim.Cli;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
+using OrleansPim.Silo.StatusPage;
 
 namespace OrleansPim.Tests.Cli;
 
 public sealed class StatusTableTests
 {
-    /// <summary>Found with regions that were read-only, and with a full disk: every change got 503, and all was said to be well.</summary>
-    [Theory]
-    [InlineData(true, true, false, "older than 0.6.0, and does not report every problem")]
-    [InlineData(true, false, false, "Not all regions are complete")]
-    [InlineData(true, true, true, "Every commit in the last minute failed")]
-    [InlineData(true, false, true, "Every commit in the last minute failed")]
-    [InlineData(false, false, true, "There is no quorum")]
-    public void Regions_that_answer_and_take_nothing_are_not_well(bool hasQuorum, bool isHealthy, bool commitsNothing, string verdict)
-    {
-        using var output = new StringWriter();
-
-        StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, hasQuorum, isHealthy, []) { CommitsNothing = commitsNothing });
-
-        Assert.Contains(verdict, output.ToString(), StringComparison.Ordinal);
-        Assert.DoesNotContain("Everything is healthy", output.ToString(), StringComparison.Ordinal);
-    }
+    private static readonly RegionsReport Healthy = new(3, 2, 3, true, true, []) { Findings = [] };
 
     [Fact]
-    public void Older_version_without_findings_is_unhealthy_if_any_of_its_fields_says_so()
-    {
-        var vault = new VaultReport("vault", DateTimeOffset.UnixEpoch, 3, 0, 0, 0, Error: null, [], [], new Dictionary<string, string>());
-        var well = new RegionsReport(3, 2, 3, true, true, []) { Vault = vault, Advice = new("PimRoomShort", "Nearly full.", "Enlarge it.") };
-        RegionsReport[] unwell =
-        [
-            well with { Vault = vault with { Damaged = ["pack"] } }, well with { Vault = vault with { Unsealed = ["file"] } },
-            well with { Vault = vault with { Error = "Full." } }, well with { Healthy = false }, well with { CommitsNothing = true },
-            well with { RecoveringSince = DateTimeOffset.UnixEpoch }, well with { Restoring = new(1, 2) }, well with { MassDeletions = 11 },
-            well with { SilosConnected = 0 }, well with { Silos = new(1, 2, []) }, well with { SettingsFault = "Wrong key." },
-            well with { VaultElsewhere = new("http://vault/", null, 901, 300, null) }, well with { Advice = new("PimRolloutStopped", "Stopped.", "Revert.") },
-        ];
-
-        Assert.Equal(ExitCode.Ok, FindingText.Judge(OlderReports.FindingsOf(well)));
-        Assert.All(unwell, report => Assert.Equal(ExitCode.Failed, FindingText.Judge(OlderReports.FindingsOf(report))));
-    }
+    public void Report_without_findings_is_refused_with_the_upgrade_step() =>
+        Assert.Contains("Upgrade it", Assert.Throws<CliException>(() => Print(Healthy with { Findings = null })).Message, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("2026f", "Time zone data: 2026f.")]
@@ -49,7 +21,7 @@ public sealed class StatusTableTests
     {
         using var output = new StringWriter();
         var first = new ProcessFigures("silo", "pod-1", null, Phones: null, "0.5.0", DateTimeOffset.UnixEpoch, SecondsSilent: 1) { TimeZones = "2026f" };
-        var report = new RegionsReport(3, 2, 3, true, true, []) { Processes = [first, first with { Host = "pod-2", TimeZones = second }] };
+        var report = Healthy with { Processes = [first, first with { Host = "pod-2", TimeZones = second }] };
 
         StatusTable.Print(new Printer(output, TextWriter.Null), report);
 
@@ -57,15 +29,14 @@ public sealed class StatusTableTests
     }
 
     [Fact]
-    public void A_silo_that_is_gone_and_orders_that_wait_are_told()
+    public void A_silent_silo_is_shown()
     {
         using var output = new StringWriter();
         var process = new ProcessFigures("silo", "pod-1", "http://10.0.0.1:8081", Phones: null, "0.1.0+abcdef0123456789", DateTimeOffset.UnixEpoch, SecondsSilent: 40);
 
-        StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, true, []) { OrdersUnapproved = 2, Processes = [process] });
+        StatusTable.Print(new Printer(output, TextWriter.Null), Healthy with { Processes = [process] });
 
         Assert.Contains("SILENT for 40 s", output.ToString(), StringComparison.Ordinal);
-        Assert.Contains("Admin actions are waiting for two-person approval", output.ToString(), StringComparison.Ordinal);
     }
 
     /// <summary>Found with one of two silos killed: all was said to be well, and the dead one to answer.</summary>
@@ -75,11 +46,12 @@ public sealed class StatusTableTests
         using var output = new StringWriter();
         var process = new ProcessFigures("silo", "pod-2", "http://10.0.0.2:8081", Phones: null, "0.1.0", DateTimeOffset.UnixEpoch, SecondsSilent: 1) { Ended = true };
         var silos = new SilosReport(1, 2, [new MissingSilo("pod-2", "10.0.0.2:11111", DateTimeOffset.UnixEpoch)]);
+        var finding = FindingKind.ProcessSilent.Report(silos.Describe());
 
-        StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, true, []) { Silos = silos, Processes = [process] });
+        StatusTable.Print(new Printer(output, TextWriter.Null), Healthy with { Findings = [finding], Processes = [process] });
 
         Assert.Contains(
-            "1 of 2 silos are serving. pod-2 (10.0.0.2:11111) has been missing since 1970-01-01 00:00:00 UTC. Next step: Restart the silo.",
+            "1 of 2 silos are serving. pod-2 (10.0.0.2:11111) has been missing since 1970-01-01 00:00:00 UTC. Runbook: PimProcessDown. Next step: Restart the silo.",
             output.ToString().ReplaceLineEndings(" "),
             StringComparison.Ordinal);
         Assert.Contains("EXITED", output.ToString(), StringComparison.Ordinal);
@@ -90,7 +62,12 @@ public sealed class StatusTableTests
     [Fact]
     public void Wrong_settings_have_one_headline_and_one_step()
     {
-        var report = new RegionsReport(3, 2, 0, false, false, []) { SettingsFault = "Bring that key back.", Seals = new SealReport(SealReport.Unsealed, false, 0) };
+        var report = new RegionsReport(3, 2, 0, false, false, [])
+        {
+            SettingsFault = "Bring that key back.",
+            Seals = new SealReport(SealReport.Unsealed, false, 0),
+            Findings = [new("settings", HealthFinding.Now, "This process cannot use the regions.", "Bring that key back.", null, "")],
+        };
 
         Assert.EndsWith($"Next step: Bring that key back.{Environment.NewLine}", Print(report), StringComparison.Ordinal);
         Assert.DoesNotContain("pim re", Print(report), StringComparison.Ordinal);
@@ -100,21 +77,12 @@ public sealed class StatusTableTests
     public void Restore_is_the_first_line_and_the_last_does_not_call_it_healthy(bool isOnHold, string verdict)
     {
         var restoring = new RestoreProgress(1, 2) { IsOnHold = isOnHold };
+        var finding = new HealthFinding("restoring", isOnHold ? HealthFinding.Now : HealthFinding.Soon, "It is unfinished.", "Continue it.", null, "");
 
-        var lines = Print(new RegionsReport(3, 2, 3, true, true, []) { Restoring = restoring, RecoveringSince = DateTimeOffset.UnixEpoch }).Trim().Split('\n');
+        var lines = Print(Healthy with { Restoring = restoring, Findings = [finding] }).Trim().Split('\n');
 
         Assert.StartsWith("RESTORING from the vault", lines[0], StringComparison.Ordinal);
         Assert.Contains(verdict, lines[^1], StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void All_is_never_well_where_the_page_says_otherwise()
-    {
-        var well = new RegionsReport(3, 2, 3, true, true, []);
-
-        Assert.Contains("Next step: Run pim impact.", Print(well with { Advice = new("PimX", "2 are held.", "Run pim impact.") }), StringComparison.Ordinal);
-        Assert.Contains("1 of 2 gateways", Print(well with { Gateways = new(1, [new("pod", "http://pod", default)]) }), StringComparison.Ordinal);
-        Assert.Contains("No silo is connected", Print(well with { SilosConnected = 0 }), StringComparison.Ordinal);
     }
 
     /// <summary>Found when a phone wiped twice: "deleted 125 of 70".</summary>
@@ -135,7 +103,7 @@ public sealed class StatusTableTests
         using var output = new StringWriter();
         var region = new RegionReport("alpha", true, true, true, null, "", null, null) { Signature = "Its signature ends on 2027-01-02 03:04 UTC." };
 
-        StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, true, [region]));
+        StatusTable.Print(new Printer(output, TextWriter.Null), Healthy with { Regions = [region] });
 
         Assert.Contains("Region alpha: Its signature ends on 2027-01-02 03:04 UTC.", output.ToString(), StringComparison.Ordinal);
     }
@@ -145,7 +113,7 @@ public sealed class StatusTableTests
     {
         var region = new RegionReport("alpha", true, true, true, null, "", null, null) { Warnings = ["Enable versioning."] };
 
-        Assert.Contains("Warning for region alpha: Enable versioning.", Print(new RegionsReport(3, 2, 3, true, true, [region])), StringComparison.Ordinal);
+        Assert.Contains("Warning for region alpha: Enable versioning.", Print(Healthy with { Regions = [region] }), StringComparison.Ordinal);
     }
 
     private static string Print(RegionsReport report)

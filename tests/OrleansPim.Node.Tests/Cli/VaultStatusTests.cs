@@ -17,19 +17,17 @@ public sealed class VaultStatusTests
         VaultCommands.Print(new Printer(output, TextWriter.Null), report);
 
         Assert.Equal(ExitCode.Failed, VaultCommands.JudgeStatus(report));
-        Assert.Equal(ExitCode.Ok, VaultCommands.JudgeStatus(report with { CompleteAt = DateTimeOffset.UnixEpoch, Error = null }));
+        Assert.Equal(ExitCode.Ok, VaultCommands.JudgeStatus(report with { CompleteAt = DateTimeOffset.UnixEpoch, Error = null, Findings = [] }));
         Assert.Contains("no backup run has completed since the process started 3 s ago", output.ToString(), StringComparison.Ordinal);
         Assert.DoesNotContain("0 subscribers", output.ToString(), StringComparison.Ordinal);
         Assert.Contains(cause, output.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Status_of_an_older_version_fails_while_it_lists_a_damaged_or_unsealed_file()
+    public void Status_without_findings_is_refused()
     {
         var report = new VaultReport("vault", DateTimeOffset.UnixEpoch, SecondsBehind: 3, 0, 0, 0, Error: null, [], [], new Dictionary<string, string>());
 
-        Assert.Equal(ExitCode.Ok, VaultCommands.JudgeStatus(report));
-        Assert.Equal(ExitCode.Failed, VaultCommands.JudgeStatus(report with { Damaged = ["Pack x is missing."] }));
-        Assert.Equal(ExitCode.Failed, VaultCommands.JudgeStatus(report with { Unsealed = ["packs/x"] }));
+        Assert.Equal(ExitCode.Failed, Assert.Throws<CliException>(() => VaultCommands.JudgeStatus(report)).ExitCode);
     }
 }

@@ -13,11 +13,9 @@ public sealed class MonitoringJudgeTests
     private static readonly DrillDefinition Ticket = DrillCatalog.Find("silo-kill")!;
 
     [Theory]
-    [InlineData("PimSubscribersHeld", "recovering", "PimRecovering", true), InlineData("PimRecovering", null, "PimSubscribersHeld/recovering", true)]
-    [InlineData("PimSubscribersHeld", "subscribers-held", "PimSubscribersHeld", true)]
-    [InlineData("PimSubscribersHeld", "amnesia-guard-tripped", "PimSubscribersHeld", false)]
-    public void Drill_tells_the_causes_of_an_alert_apart_under_current_and_former_names(string alert, string? cause, string defined, bool isSame) =>
-        Assert.Equal(isSame, AlertNames.Comparer.Equals(AlertNames.Of(alert, cause), defined));
+    [InlineData("PimSubscribersHeld", "recovering", "PimSubscribersHeld/recovering")]
+    [InlineData("PimSubscribersHeld", "subscribers-held", "PimSubscribersHeld"), InlineData("PimSubscribersHeld", null, "PimSubscribersHeld")]
+    public void Drill_tells_the_causes_of_an_alert_apart(string alert, string? cause, string name) => Assert.Equal(name, AlertNames.Of(alert, cause));
 
     [Fact]
     public void Fault_that_reaches_phones_with_only_a_ticket_fails()

@@ -7,7 +7,7 @@ using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Drills;
 
-/// <summary>Goal: a report of any release is shown again. Method: write one, take fields out of it, read it, and draw its page.</summary>
+/// <summary>Goal: a stored report is shown again. Method: write one, read it, and draw its page.</summary>
 public sealed class ReportFileTests
 {
     [Fact]
@@ -19,31 +19,6 @@ public sealed class ReportFileTests
         var read = Assert.Single(ReportFile.Read(Path.Combine(folder.Path, "report.json")));
 
         Assert.Equal(JsonSerializer.Serialize(NewReport()), JsonSerializer.Serialize(read));
-    }
-
-    [Fact]
-    public void Report_of_an_older_release_lacks_fields_and_is_shown_all_the_same()
-    {
-        using var folder = new TemporaryFolder();
-        ReportFile.Write(folder.Path, "report", [NewReport()]);
-        var path = Path.Combine(folder.Path, "report.json");
-        var whole = JsonNode.Parse(File.ReadAllText(path))!.AsArray();
-        var removable = whole[0]!.AsObject().Select(field => field.Key).Where(key => key is not ("drill" or "figures"))
-            .Concat(whole[0]!["figures"]!.AsObject().Select(field => $"figures.{field.Key}")).Append("figures");
-
-        Assert.All(removable, field =>
-        {
-            var copy = whole.DeepClone();
-            var parent = field.Contains('.', StringComparison.Ordinal) ? copy[0]!["figures"]!.AsObject() : copy[0]!.AsObject();
-            Assert.True(parent.Remove(field.Split('.')[^1]));
-            File.WriteAllText(path, copy.ToJsonString());
-
-            var read = ReportFile.Read(path);
-
-            Assert.Contains("region-blackhole", HtmlReport.Render(read), StringComparison.Ordinal);
-            Assert.DoesNotContain(typeof(DrillReport).GetProperties(), property => property.Name != "Figures" && property.GetValue(read[0]) is null);
-            Assert.True(read[0].Figures is null or { AlertsFired: not null, AcknowledgedByDoor: not null });
-        });
     }
 
     [Fact]

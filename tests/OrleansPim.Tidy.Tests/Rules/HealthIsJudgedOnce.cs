@@ -5,13 +5,13 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace OrleansPim.Tests.Tidy.Rules;
 
 /// <summary>Only <c>Adviser</c> creates health findings, and the code that prints health compares none of the facts behind them.</summary>
-/// <remarks><c>OlderReports</c> translates the verdicts of versions that send no findings. Only tests set <c>StatusReader.Injection</c>.</remarks>
+/// <remarks>Only tests set <c>StatusReader.Injection</c>.</remarks>
 internal sealed class HealthIsJudgedOnce : ISourceRule
 {
     private const string Page = "silo/OrleansPim.Silo/StatusPage/One.cs";
     private const string Command = "client/OrleansPim.Cli/Commands/StatusCommand.cs";
 
-    private static readonly string[] Judges = ["Adviser", "FindingKind", "OlderReports"];
+    private static readonly string[] Judges = ["Adviser", "FindingKind"];
 
     private static readonly string[] Printers =
         ["StatusCommand", "StatusTable", "CheckCommand", "VaultCommands", "VaultText", "FindingText", "VaultContact", "VaultReporter", "VaultGauges"];

@@ -86,7 +86,7 @@ public sealed record RegionsReport(int Replicas, int Quorum, int Voting, bool Ha
     /// <summary>Gets the health findings, the most urgent first, or <see langword="null"/> from versions before 0.6.0, which does not mean healthy.</summary>
     public IReadOnlyList<HealthFinding>? Findings { get; init; }
 
-    /// <summary>Gets the first of the <see cref="Findings"/> in the form that all versions send, or <see langword="null"/> if there is none.</summary>
+    /// <summary>Gets the first of the <see cref="Findings"/>, or <see langword="null"/> if there is none.</summary>
     public AdviceReport? Advice { get; init; }
 
     /// <summary>Gets the cluster's silos and gateways, if the caller fetched and added them. The admin API omits this value.</summary>

@@ -65,11 +65,11 @@ internal static class MonitoringJudge
 
     private static DrillCheck CheckAlert(ExpectedAlert expected, ObservedAlerts alerts)
     {
-        if (alerts.Fired.Any(alert => AlertNames.Comparer.Equals(alert.Name, expected.Name)))
+        if (alerts.Fired.Any(alert => alert.Name == expected.Name))
             return new DrillCheck(expected.Criterion, true, "firing");
-        if (alerts.Pending.Contains(expected.Name, AlertNames.Comparer))
+        if (alerts.Pending.Contains(expected.Name, StringComparer.Ordinal))
             return new DrillCheck(expected.Criterion, expected.MayBePending, "pending");
-        return alerts.Earlier.Any(alert => AlertNames.Comparer.Equals(alert.Name, expected.Name))
+        return alerts.Earlier.Any(alert => alert.Name == expected.Name)
             ? NotChecked(expected.Criterion, "already active before the drill started")
             : new DrillCheck(expected.Criterion, false, "did not fire");
     }
@@ -78,8 +78,8 @@ internal static class MonitoringJudge
     {
         // A silo that is ready before a sharded restore's first phase has ended holds the remaining subscribers, so that alert may fire or not.
         var allowed = drill.Injection.Shards is null ? drill.Alerts : [.. drill.Alerts, Held];
-        var surprises = alerts.Fired.Select(alert => alert.Name).Intersect(DataAlerts.Concat(drill.SilentAlerts ?? []), AlertNames.Comparer)
-            .Except(allowed, AlertNames.Comparer).ToList();
+        var surprises = alerts.Fired.Select(alert => alert.Name).Intersect(DataAlerts.Concat(drill.SilentAlerts ?? []), StringComparer.Ordinal)
+            .Except(allowed, StringComparer.Ordinal).ToList();
         return new DrillCheck("no unexpected data alert fires", surprises.Count == 0, surprises.Count == 0 ? "none fired" : string.Join(", ", surprises));
     }
 
@@ -88,7 +88,7 @@ internal static class MonitoringJudge
         if (drill.Monitoring is not { } documented)
             return NotChecked(MustNotPage, "the drill's definition has no monitoring section");
         var pages = figures.Fired.Where(alert => alert.Severity == FiredAlert.Page).ToList();
-        var needless = pages.Where(page => documented.Pages?.Contains(page.Name, AlertNames.Comparer) != true).ToList();
+        var needless = pages.Where(page => documented.Pages?.Contains(page.Name, StringComparer.Ordinal) != true).ToList();
         var found = needless.Count > 0 ? $"not documented: {string.Join(", ", needless)}"
             : pages.Count > 0 ? $"documented: {string.Join(", ", pages)}" : "no page";
         return new DrillCheck(MustNotPage, needless.Count == 0, $"{Outage(figures)}; {found}");

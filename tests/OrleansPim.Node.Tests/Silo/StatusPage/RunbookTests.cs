@@ -6,27 +6,11 @@ namespace OrleansPim.Tests.Silo.StatusPage;
 /// <summary>Goal: the program carries every runbook, readable. Method: compare with the files, and look for markup that was not understood.</summary>
 public sealed class RunbookTests
 {
-    private static readonly string[] FormerAlerts =
-    [
-        "PimAmnesiaGuardTripped", "PimCommitBudgetFastBurn", "PimCommitBudgetSlowBurn", "PimErasureOverdue", "PimErrorBudgetSlowBurn", "PimEvictingEarly",
-        "PimInvitationsLimited", "PimInvitationsStuck", "PimLatencyBudgetSlowBurn", "PimMailFailing", "PimManyAccountsTouched", "PimMemoryOverBudget",
-        "PimNoGateway", "PimNotScraped", "PimNothingCommits", "PimOpenQueueLong", "PimOperatorBeyondLimit", "PimOrdersCut", "PimProcessMissing",
-        "PimProcessSilent", "PimPushFailing", "PimRecovering", "PimRegionDenied", "PimRegionFillingUp", "PimRegionFull", "PimRegionUnreported",
-        "PimRepairStuck", "PimReplyMailboxFailing", "PimRoomUnreported", "PimSiloDown", "PimSpareTokenUsed", "PimVaultDamaged", "PimVaultDiffers",
-        "PimVaultFailing", "PimVaultForked", "PimVaultGone", "PimVaultNotRehearsed", "PimVaultNotVerified", "PimVaultSilent", "PimVaultUnsealed",
-        "PimVerificationOverdue",
-    ];
-
     [Fact]
     public void Every_page_of_the_repository_is_carried() => Assert.Equal(
         Repository.Files(".md").Where(path => path.StartsWith("k8s/monitoring/runbooks/", StringComparison.Ordinal))
             .Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal),
         Runbook.All.Values.Select(runbook => runbook.Name).Distinct().Order(StringComparer.Ordinal));
-
-    [Fact]
-    public void Alert_of_an_earlier_version_finds_the_runbook_that_the_changelog_names() => Assert.All(FormerAlerts, former => Assert.Contains(
-        Repository.Read("CHANGELOG.md").Split('\n'),
-        row => row.StartsWith($"| `{Runbook.Find(former)?.Name}`", StringComparison.Ordinal) && row.Contains($"`{former}`", StringComparison.Ordinal)));
 
     [Fact]
     public void Never_lists_only_what_applies_to_the_cause() => Assert.Equal(

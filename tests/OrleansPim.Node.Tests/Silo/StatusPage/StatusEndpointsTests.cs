@@ -24,7 +24,7 @@ public sealed class StatusEndpointsTests(RunningNode node) : IDisposable
         Assert.DoesNotContain("demo", page, StringComparison.Ordinal);
     }
 
-    [Theory, InlineData("/"), InlineData("/runbooks/PimNoQuorum"), InlineData("/runbooks/PimNoQuorum.md"), InlineData("/runbooks/PimVaultForked.md")]
+    [Theory, InlineData("/"), InlineData("/runbooks/PimNoQuorum"), InlineData("/runbooks/PimNoQuorum.md")]
     public async Task Nothing_but_the_page_itself_may_run_in_it(string path)
     {
         using var answer = await _client.GetAsync(Path(path), Stop);

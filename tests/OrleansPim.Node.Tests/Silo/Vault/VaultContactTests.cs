@@ -19,17 +19,18 @@ public sealed class VaultContactTests(RunningNode node)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Silo_hears_when_the_vault_last_had_everything_and_finds_it_late_after_three_missed_runs()
+    public async Task Silo_hears_when_the_vault_last_had_everything_and_counts_the_time_since()
     {
         var clock = new TestClock();
         await node.Node.Services.GetRequiredService<VaultKeeper>().RunAsync();
         using var contact = new VaultContact(node.Administration, clock, NullLogger<VaultContact>.Instance);
         await contact.RunAsync(Stop);
 
-        Assert.True(contact.Answer.Report is { CompleteAt: not null, Silence: null, IsWell: true, SecondsOfInterval: 300 }, $"{contact.Answer.Report}");
+        Assert.True(
+            contact.Answer.Report is { CompleteAt: not null, Silence: null, SecondsBehind: <= 900, SecondsOfInterval: 300 }, $"{contact.Answer.Report}");
         Assert.NotNull(contact.Answer.Findings);
         clock.Advance(TimeSpan.FromMinutes(16));
-        Assert.False(contact.Answer.Report.IsWell);
+        Assert.True(contact.Answer.Report.SecondsBehind > 900);
     }
 
     [Fact]
