@@ -24,7 +24,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     /// <summary>The connection that starts in the background, or <see langword="null"/> if the host connects before it serves.</summary>
     internal SiloConnection? Connection { get; init; }
 
-    /// <summary>The caller's identity, or <see langword="null"/> if calls use the credential of the current async flow, as before 0.6.0.</summary>
+    /// <summary>The caller's identity, or <see langword="null"/> if calls use the credential of the current async flow.</summary>
     internal CallerBinding? Binding { get; private set; }
 
     /// <summary>Gets the device of the sign-in.</summary>

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using System.Runtime.CompilerServices;
 using OrleansPim.Client.Photos;
 using OrleansPim.Client.Queries;
 using OrleansPim.Client.Sharing;
@@ -10,7 +8,7 @@ namespace OrleansPim.Client;
 /// <summary>The operations that a front end needs on one subscriber, as an interface that tests can substitute.</summary>
 /// <remarks>
 /// <see cref="SubscriberClient"/> is the default implementation, and adds the operations for operators. <c>OrleansPim.Client.Testing</c> provides an in-memory
-/// service that returns the same results. Members added in later versions have default implementations, so existing substitutes need no changes.
+/// service that returns the same results.
 /// </remarks>
 public interface ISubscriberClient
 {
@@ -18,40 +16,40 @@ public interface ISubscriberClient
     SubscriberId Id { get; }
 
     /// <inheritdoc cref="SubscriberClient.History"/>
-    SubscriberHistory History => throw Unsupported();
+    SubscriberHistory History { get; }
 
     /// <inheritdoc cref="SubscriberClient.Access"/>
-    SubscriberAccess Access => throw Unsupported();
+    SubscriberAccess Access { get; }
 
     /// <inheritdoc cref="SubscriberClient.Push"/>
-    SubscriberPush Push => throw Unsupported();
+    SubscriberPush Push { get; }
 
     /// <inheritdoc cref="SubscriberClient.Feeds"/>
-    SubscriberFeeds Feeds => throw Unsupported();
+    SubscriberFeeds Feeds { get; }
 
     /// <summary>Gets the client for deltas with bodies, multi-get, time ranges and search.</summary>
-    SubscriberQueries Queries => throw Unsupported();
+    SubscriberQueries Queries { get; }
 
     /// <summary>Gets the client for the records (metadata) of photos, and for albums.</summary>
-    SubscriberPhotos Photos => throw Unsupported();
+    SubscriberPhotos Photos { get; }
 
     /// <summary>Gets the client for invitations and busy time.</summary>
-    SubscriberScheduling Scheduling => throw Unsupported();
+    SubscriberScheduling Scheduling { get; }
 
     /// <summary>Gets the client for the collections shared by and with the subscriber.</summary>
-    SubscriberShares Shares => throw Unsupported();
+    SubscriberShares Shares { get; }
 
     /// <summary>Gets the client for resumable uploads of photos and videos.</summary>
-    SubscriberUploads Uploads => throw Unsupported();
+    SubscriberUploads Uploads { get; }
 
     /// <summary>Writes all of the subscriber's own items as the ZIP archive that the gateway imports, holding one chunk in memory.</summary>
     /// <param name="destination">Receives the archive by asynchronous writes. It need not be seekable, and is not disposed.</param>
     /// <param name="cancellationToken">Cancels the export.</param>
     /// <exception cref="PimException">Something cannot be read. The archive then lacks its directory, so that nobody takes it for complete.</exception>
-    Task ExportAsync(Stream destination, CancellationToken cancellationToken = default) => throw Unsupported();
+    Task ExportAsync(Stream destination, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.DeleteAccountAsync"/>
-    Task<AccountDeletion> DeleteAccountAsync(CancellationToken cancellationToken = default) => throw Unsupported();
+    Task<AccountDeletion> DeleteAccountAsync(CancellationToken cancellationToken = default);
 
     /// <summary>Validates and stores a contact, event, task, photo or video of any allowed size, or stores no item at all.</summary>
     /// <param name="write">The item's place and the conditions.</param>
@@ -62,18 +60,18 @@ public interface ISubscriberClient
     /// <see cref="InvalidReason.Format"/>, <see cref="InvalidReason.TooLarge"/> or <see cref="InvalidReason.UploadInterrupted"/>, among others.
     /// </exception>
     /// <exception cref="UnknownOutcomeException">The item may have been stored. Retry with <see cref="ItemWrite.RequestId"/>.</exception>
-    Task<ChangeResult> WriteItemAsync(ItemWrite write, Stream body, CancellationToken cancellationToken = default) => throw Unsupported();
+    Task<ChangeResult> WriteItemAsync(ItemWrite write, Stream body, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="WriteItemAsync(ItemWrite, Stream, CancellationToken)"/>
-    Task<ChangeResult> WriteItemAsync(ItemWrite write, byte[] body, CancellationToken cancellationToken = default) => throw Unsupported();
+    Task<ChangeResult> WriteItemAsync(ItemWrite write, byte[] body, CancellationToken cancellationToken = default);
 
     /// <summary>Reads an item of any size into memory.</summary>
     /// <returns>The item, always with its <see cref="Item.Body"/>, or <see langword="null"/> if it does not exist.</returns>
-    Task<Item?> ReadItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken = default) => throw Unsupported();
+    Task<Item?> ReadItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken = default);
 
     /// <summary>Opens an item of any size as a stream, which downloads the body as it is read.</summary>
     /// <returns>The stream, or <see langword="null"/> if the item does not exist.</returns>
-    Task<ItemStream?> OpenItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken = default) => throw Unsupported();
+    Task<ItemStream?> OpenItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken = default);
 
     /// <summary>Yields the changes since a position, and ends. There is always at least one page, even if nothing changed.</summary>
     /// <param name="collection">The collection to sync.</param>
@@ -84,34 +82,23 @@ public interface ISubscriberClient
     /// <see cref="InvalidReason.PositionExpired"/>, <see cref="InvalidReason.Position"/> or <see cref="InvalidReason.CollectionMissing"/>.
     /// </exception>
     /// <exception cref="InvalidOperationException"><see cref="PimClientOptions.PositionKey"/> is not set.</exception>
-    IAsyncEnumerable<ChangePage> CatchUpAsync(CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken = default) =>
-        throw Unsupported();
+    IAsyncEnumerable<ChangePage> CatchUpAsync(CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Yields the changes since a position, and then further changes as they happen. It waits out outages and holds, and ends only by cancellation or an
     /// exception, such as the revocation of a signed-in device.
     /// </summary>
     /// <inheritdoc cref="CatchUpAsync"/>
-    IAsyncEnumerable<ChangePage> FollowAsync(CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken = default) =>
-        throw Unsupported();
+    IAsyncEnumerable<ChangePage> FollowAsync(CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken = default);
 
     /// <summary>Gets the subscriber's devices, collections, shares, mass deletions and storage use.</summary>
-    Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken = default) => throw Unsupported();
-
-    /// <inheritdoc cref="SubscriberClient.ProvisionAsync(RequestId, DeviceId, CancellationToken)"/>
-    Task<ProvisionResult> ProvisionAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken = default);
-
-    /// <summary>Checks a password, and binds no client to it. Use <see cref="IPimClient.SignInAsync"/> instead.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    Task<AuthenticationResult> AuthenticateAsync(string password, CancellationToken cancellationToken = default);
+    Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.GetProfileAsync"/>
-    Task<SubscriberProfile> GetProfileAsync(CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This substitute has no profile.");
+    Task<SubscriberProfile> GetProfileAsync(CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.SetProfileAsync"/>
-    Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This substitute has no profile.");
+    Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.AddDeviceAsync(RequestId, DeviceId, CancellationToken)"/>
     Task<AddDeviceResult> AddDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken = default);
@@ -123,8 +110,7 @@ public interface ISubscriberClient
     Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.ChangeAsync(DeviceId, IReadOnlyList{Change}, CancellationToken)"/>
-    Task<ChangeResult> ChangeAsync(DeviceId device, IReadOnlyList<Change> changes, CancellationToken cancellationToken = default) =>
-        ChangeAsync(new ChangeRequest { RequestId = new RequestIdSource().Next(), Device = device, Changes = changes }, cancellationToken);
+    Task<ChangeResult> ChangeAsync(DeviceId device, IReadOnlyList<Change> changes, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.GetCollectionsAsync"/>
     Task<IReadOnlyList<CollectionInfo>> GetCollectionsAsync(CancellationToken cancellationToken = default);
@@ -138,12 +124,10 @@ public interface ISubscriberClient
     /// <exception cref="InvalidException">
     /// <see cref="InvalidReason.CollectionMissing"/>: the collection does not exist. A missing collection is never reported as empty.
     /// </exception>
-    IAsyncEnumerable<Item> ListItemsAsync(ListRequest request, CancellationToken cancellationToken = default) =>
-        Paging.ReadItemsAsync(this, request, cancellationToken);
+    IAsyncEnumerable<Item> ListItemsAsync(ListRequest request, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.GetItemAsync"/>
-    async Task<Item?> GetItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken = default) =>
-        (await GetItemsAsync(collection, [name], cancellationToken).ConfigureAwait(false))[0];
+    Task<Item?> GetItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.GetItemsAsync"/>
     Task<IReadOnlyList<Item?>> GetItemsAsync(CollectionId collection, IReadOnlyList<ItemName> names, CancellationToken cancellationToken = default);
@@ -159,26 +143,21 @@ public interface ISubscriberClient
     /// <see cref="SyncPage.Token"/> is not <see cref="SyncTokenState.Valid"/>. After <see cref="SyncTokenState.TooOld"/>, start over.
     /// </returns>
     /// <exception cref="InvalidException"><see cref="InvalidReason.CollectionMissing"/>: the collection does not exist or was deleted.</exception>
-    IAsyncEnumerable<SyncPage> WatchAsync(SyncRequest request, CancellationToken cancellationToken = default) =>
-        ChangeWatch.FollowAsync(this, request, TimeProvider.System, cancellationToken);
+    IAsyncEnumerable<SyncPage> WatchAsync(SyncRequest request, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.FindSequenceAsync"/>
-    Task<long> FindSequenceAsync(DateTimeOffset time, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This substitute has no history.");
+    Task<long> FindSequenceAsync(DateTimeOffset time, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.RestoreAsync"/>
     /// <remarks><see cref="SubscriberRestores"/> builds the common requests.</remarks>
-    Task<RestoreResult> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This substitute has no history.");
+    Task<RestoreResult> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.PreviewRestoreAsync"/>
-    Task<RestoreResult> PreviewRestoreAsync(RestoreRequest request, CancellationToken cancellationToken = default) => throw Unsupported();
+    Task<RestoreResult> PreviewRestoreAsync(RestoreRequest request, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.WriteContentAsync"/>
     Task<ContentReference> WriteContentAsync(Stream content, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SubscriberClient.ReadContentAsync"/>
     IAsyncEnumerable<ReadOnlyMemory<byte>> ReadContentAsync(ContentReference content, CancellationToken cancellationToken = default);
-
-    private static NotSupportedException Unsupported([CallerMemberName] string member = "") => new($"This substitute does not implement {member}.");
 }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Microsoft.Extensions.Options;
 using OrleansPim.Client.Sharing;
 using OrleansPim.Client.SignIn;
@@ -40,28 +39,9 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
     public ISignedInClient? ResumeSession(string session) =>
         new SessionTokens(policy).Read(session) is { Credential: { } credential } caller ? Bind(credential, caller.IsForPerson) : null;
 
-    /// <summary>Returns a client for one subscriber, which need not exist yet. Makes no remote call.</summary>
-    /// <remarks>For programs written before 0.6.0. Its calls have an operator's rights: sign in instead, or use <see cref="PimOperatorClient"/>.</remarks>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public SubscriberClient Subscriber(SubscriberId id) => Create(id, policy);
-
-    /// <summary>Returns a client for the collections shared by and with a subscriber. Makes no remote call.</summary>
-    /// <remarks>For programs written before 0.6.0. Its calls have an operator's rights: sign in instead, or use <see cref="PimOperatorClient"/>.</remarks>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public SubscriberShares Shares(SubscriberId id) => SharesOf(Subscriber(id));
-
-    /// <summary>Returns a client for a subscriber's invitations. Makes no remote call.</summary>
-    /// <remarks>For programs written before 0.6.0. Its calls have an operator's rights: sign in instead, or use <see cref="PimOperatorClient"/>.</remarks>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public SubscriberScheduling Scheduling(SubscriberId id) => SchedulingOf(Subscriber(id));
-
-    ISubscriberClient IPimClient.Subscriber(SubscriberId id) => Subscriber(id);
-
     /// <summary>Gets the admin actions performed on a subscriber's account, oldest first.</summary>
     /// <exception cref="PimException">The actions cannot be read now.</exception>
-    /// <remarks>For programs written before 0.6.0. Its calls have an operator's rights: sign in instead, or use <see cref="PimOperatorClient"/>.</remarks>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public async Task<IReadOnlyList<AccountOrder>> GetOrdersAsync(SubscriberId id, CancellationToken cancellationToken = default)
+    internal async Task<IReadOnlyList<AccountOrder>> GetOrdersAsync(SubscriberId id, CancellationToken cancellationToken)
     {
         await policy.RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
         IAccountOrdersGrain grain;

@@ -154,7 +154,7 @@ public sealed class SubscriberAccess
         Calls().ExecuteLongAsync(_grain, (grain, token) => grain.SignInByLinkAsync(secret, attempt, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="IProviderSignInGrain.SignInByProviderAsync"/>
-    public Task<ProviderSignInResult> SignInByProviderAsync(ProviderSignIn request, CancellationToken cancellationToken = default) =>
+    internal Task<ProviderSignInResult> SignInByProviderAsync(ProviderSignIn request, CancellationToken cancellationToken) =>
         Calls().ExecuteLongAsync(_grain, (grain, token) => grain.SignInByProviderAsync(request, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.ConfirmEmailAsync"/>

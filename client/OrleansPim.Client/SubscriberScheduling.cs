@@ -45,7 +45,7 @@ public sealed class SubscriberScheduling
         Calls().ExecuteAsync(_grain, static (grain, token) => grain.GetNoticesAsync(token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="INoticeGrain.RaiseNoticeAsync"/>
-    public Task<bool> RaiseNoticeAsync(RequestId requestId, AccountNotice notice, CancellationToken cancellationToken = default) =>
+    internal Task<bool> RaiseNoticeAsync(RequestId requestId, AccountNotice notice, CancellationToken cancellationToken) =>
         Calls().ExecuteLongAsync(_grain, (grain, token) => grain.RaiseNoticeAsync(requestId, notice, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISchedulingGrain.GetQuestionsAsync"/>

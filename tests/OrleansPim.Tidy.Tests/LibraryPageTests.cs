@@ -48,10 +48,6 @@ public sealed partial class LibraryPageTests
         Assert.NotEmpty(Errors(Programs($"```csharp\nusing System.Text;\nvar text = \"\";\n```\nThen:\n```csharp\n{line}\n```\n").Last()));
 
     [Fact]
-    public void Library_page_shows_no_call_that_is_kept_for_earlier_programs() =>
-        Assert.DoesNotMatch(@"\bpim\.(Subscriber|Shares|Scheduling)\(|\.Announce\(|\.AuthenticateAsync\(", Read(LibraryPages));
-
-    [Fact]
     public void Quotes_are_from_the_sample_front_end_which_has_fewer_than_200_lines()
     {
         var sources = SourcesOf("client/OrleansPim.Sample/");

@@ -169,14 +169,6 @@ public sealed class AdministrationClient
             page => page.After).SelectMany(page => page.Accounts);
     }
 
-    /// <summary>Restores all of a subscriber's data to an earlier point by committing new changes.</summary>
-    /// <param name="id">The subscriber id.</param>
-    /// <param name="to">The restore point: a sequence number or an ISO 8601 time.</param>
-    /// <param name="onlyRestores">Whether to undo only later restores and keep the changes that devices have made since.</param>
-    /// <param name="cancellationToken">Cancels the wait, but not the restore.</param>
-    public Task<RestoreReport> RestoreAsync(string id, string to, bool onlyRestores, CancellationToken cancellationToken) => SendAsync<RestoreReport>(
-        HttpMethod.Post, $"{Subscriber(id)}/restore?to={Uri.EscapeDataString(to)}{(onlyRestores ? "&onlyRestores=true" : "")}", cancellationToken);
-
     /// <summary>Restores some or all of a subscriber's data to an earlier point by committing new changes.</summary>
     /// <param name="id">The subscriber id.</param>
     /// <param name="order">The restore point and the scope of the restore.</param>
@@ -258,20 +250,6 @@ public sealed class AdministrationClient
     public Task<IReadOnlyList<SubscriberOutcome<AcceptedLoss>>> AcceptLossAsync(
         IReadOnlyList<string> ids, bool isDryRun, CancellationToken cancellationToken) => SendAsync<IReadOnlyList<SubscriberOutcome<AcceptedLoss>>>(
         HttpMethod.Post, $"admin/accept-loss?dryRun={(isDryRun ? "true" : "false")}", ids, cancellationToken);
-
-    /// <summary>Restores all data of several subscribers to an earlier point by committing new changes.</summary>
-    /// <param name="ids">The subscriber ids: 1 to <see cref="SubscriberList.MaximumLimit"/>.</param>
-    /// <param name="to">The restore point: a sequence number or an ISO 8601 time.</param>
-    /// <param name="onlyRestores">Whether to undo only later restores and keep the changes that devices have made since.</param>
-    /// <param name="isDryRun">Whether to report what would be done without changing anything.</param>
-    /// <param name="cancellationToken">Cancels the wait, but not work that has already started.</param>
-    /// <returns>The outcome for each subscriber, in order. Safe to repeat: subscribers already restored to the same point are skipped.</returns>
-    public Task<IReadOnlyList<SubscriberOutcome<RestoreReport>>> RestoreAsync(
-        IReadOnlyList<string> ids, string to, bool onlyRestores, bool isDryRun, CancellationToken cancellationToken) => SendAsync<IReadOnlyList<SubscriberOutcome<RestoreReport>>>(
-        HttpMethod.Post,
-        $"admin/restore?to={Uri.EscapeDataString(to)}&onlyRestores={(onlyRestores ? "true" : "false")}&dryRun={(isDryRun ? "true" : "false")}",
-        ids,
-        cancellationToken);
 
     /// <summary>Gets the state of forced recovery and the next step.</summary>
     public Task<RecoveryReport> GetRecoveryAsync(CancellationToken cancellationToken) =>
@@ -385,28 +363,8 @@ public sealed class AdministrationClient
         SendAsync<VaultReport>(HttpMethod.Put, "admin/vault/recovery-key", key, cancellationToken);
 
     /// <summary>Restores a subscriber from the backup vault by committing new entries.</summary>
-    /// <param name="id">The subscriber id.</param>
-    /// <param name="to">A sequence number, a time such as <c>2026-03-01T12:00:00Z</c>, or <see langword="null"/> for the newest state in the vault.</param>
-    /// <param name="onlyMissing">Whether to restore only missing items. Otherwise later additions and changes are undone too.</param>
-    /// <param name="isDryRun">Whether to report what would be done without changing anything.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    public Task<RestoreReport> RestoreFromVaultAsync(string id, string? to, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken) =>
-        RestoreFromVaultAsync(id, new VaultRestoreOrder(to) { OnlyMissing = onlyMissing, IsDryRun = isDryRun }, cancellationToken);
-
-    /// <summary>Restores a subscriber from the backup vault by committing new entries.</summary>
     public Task<RestoreReport> RestoreFromVaultAsync(string id, VaultRestoreOrder order, CancellationToken cancellationToken) =>
         SendAsync<RestoreReport>(HttpMethod.Post, $"admin/vault/restores/{Uri.EscapeDataString(id)}?{order.ToQuery()}", cancellationToken);
-
-    /// <summary>Restores several subscribers from the backup vault by committing new entries.</summary>
-    /// <param name="ids">The subscriber ids: 1 to <see cref="SubscriberList.MaximumLimit"/>.</param>
-    /// <param name="to">A sequence number, a time such as <c>2026-03-01T12:00:00Z</c>, or <see langword="null"/> for the newest state in the vault.</param>
-    /// <param name="onlyMissing">Whether to restore only missing items.</param>
-    /// <param name="isDryRun">Whether to report what would be done without changing anything.</param>
-    /// <param name="cancellationToken">Cancels the wait, but not work that has already started.</param>
-    /// <returns>The outcome for each subscriber, in order. Safe to repeat: subscribers that lack nothing are skipped.</returns>
-    public Task<IReadOnlyList<SubscriberOutcome<RestoreReport>>> RestoreFromVaultAsync(
-        IReadOnlyList<string> ids, string? to, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken) =>
-        RestoreFromVaultAsync(ids, new VaultRestoreOrder(to) { OnlyMissing = onlyMissing, IsDryRun = isDryRun }, cancellationToken);
 
     /// <summary>Restores up to <see cref="SubscriberList.MaximumLimit"/> subscribers from the backup vault by committing new entries.</summary>
     public Task<IReadOnlyList<SubscriberOutcome<RestoreReport>>> RestoreFromVaultAsync(

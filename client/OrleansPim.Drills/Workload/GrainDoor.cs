@@ -17,7 +17,7 @@ internal sealed class GrainDoor(PimClient client, string place, string subscribe
     /// <summary>Its name in a history.</summary>
     public const string DoorName = "grain";
 
-    private readonly SubscriberClient _subscriber = client.Subscriber(SubscriberId.Parse(subscriber));
+    private readonly SubscriberClient _subscriber = client.Operator.Subscriber(SubscriberId.Parse(subscriber));
 
     public string Name => DoorName;
 

@@ -14,11 +14,6 @@ namespace OrleansPim.Contracts.Access;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CallerCredential(SubscriberId Subscriber, DeviceId Device, long Stamp)
 {
-    /// <summary>Gets the <see cref="CallContext.Credential"/> of the current flow, or <see langword="null"/> if there is none.</summary>
-    /// <exception cref="InvalidException">The request context holds a malformed credential (<see cref="InvalidReason.Argument"/>).</exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static CallerCredential? Announced => CallContext.Current.Credential;
-
     /// <summary>Gets the <see cref="RememberedBrowser.Id"/> whose revocation also ends this credential, or <see langword="null"/>.</summary>
     public RequestId? Browser { get; init; }
 
@@ -28,21 +23,8 @@ public sealed record CallerCredential(SubscriberId Subscriber, DeviceId Device, 
     /// </summary>
     public long MailStamp { get; init; }
 
-    /// <summary>Gets a value indicating whether the current flow has a credential.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static bool IsAnnounced => Announced is not null;
-
-    /// <summary>Removes the credential from all later calls of the calling <see langword="async"/> method, until that method returns.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static void Withdraw() => CallContext.DropCredential();
-
     /// <summary>Creates the exception for a credential that has been revoked.</summary>
     public static InvalidException Revoked() => new(InvalidReason.CredentialRevoked, "This device or browser has been signed out. Sign in again.");
-
-    /// <summary>Attaches the credential to all later calls of the calling <see langword="async"/> method, until that method returns.</summary>
-    /// <remarks>For programs written before 0.6.0. A client that is returned by a sign-in sends its credential by itself.</remarks>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public void Announce() => (CallContext.Current with { Credential = this }).Enter();
 
     /// <summary>Determines whether this is a device's credential, and not that of an earlier one with the same label. Stamp 0 matches any.</summary>
     public bool IsOf(DeviceInfo device) => device.Id == Device && (device.Stamp == Stamp || Stamp == 0 || device.Stamp == 0);

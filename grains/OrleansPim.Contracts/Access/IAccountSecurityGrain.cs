@@ -15,8 +15,7 @@ public interface IAccountSecurityGrain : IGrainWithStringKey
     /// <returns><see langword="null"/> if the account is secured; <see cref="RefusalReason.NotAllowed"/> for any other device.</returns>
     /// <exception cref="InvalidException">The upgrade to 0.7.0 is not finalized.</exception>
     [Alias("Secure")]
-    Task<RefusalReason?> SecureAsync(RequestId requestId, DeviceId by, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not secure accounts.");
+    Task<RefusalReason?> SecureAsync(RequestId requestId, DeviceId by, CancellationToken cancellationToken);
 
     /// <summary>Adds a phone that can use all data, and does not own the account.</summary>
     /// <param name="attempt">A random id. A repeated call returns the same password, so the id must be kept secret.</param>
@@ -28,6 +27,5 @@ public interface IAccountSecurityGrain : IGrainWithStringKey
     /// <see cref="RefusalReason.PreconditionFailed"/> if the phone of this attempt has been signed out since.
     /// </returns>
     [Alias("AddPhone")]
-    Task<AddDeviceResult> AddPhoneAsync(RequestId attempt, DeviceId by, string name, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation adds a phone only through a link.");
+    Task<AddDeviceResult> AddPhoneAsync(RequestId attempt, DeviceId by, string name, CancellationToken cancellationToken);
 }

@@ -10,6 +10,5 @@ public interface IProviderSignInGrain : IGrainWithStringKey
     /// <summary>Signs in a person whom the identity provider has authenticated. The first sign-in links the account to that person. Safe to repeat.</summary>
     /// <remarks>The caller vouches for the identity, so a call with a <see cref="CallerCredential"/> is refused.</remarks>
     [Alias("SignInByProvider")]
-    Task<ProviderSignInResult> SignInByProviderAsync(ProviderSignIn request, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support identity providers.");
+    Task<ProviderSignInResult> SignInByProviderAsync(ProviderSignIn request, CancellationToken cancellationToken);
 }

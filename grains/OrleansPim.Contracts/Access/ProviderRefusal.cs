@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace OrleansPim.Contracts.Access;
 
 /// <summary>Specifies why a <see cref="ProviderSignIn"/> was refused.</summary>
 [GenerateSerializer, Alias("pim.ProviderRefusal")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ProviderRefusal
 {
     /// <summary>The subscriber does not exist, or the account is deleted.</summary>

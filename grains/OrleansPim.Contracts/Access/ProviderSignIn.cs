@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -11,6 +12,7 @@ namespace OrleansPim.Contracts.Access;
 /// The claim <c>auth_time</c>, or else <see cref="DateTimeOffset.UnixEpoch"/>. An authentication before the account's latest revocation is refused.
 /// </param>
 [GenerateSerializer, Immutable, Alias("pim.ProviderSignIn")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProviderSignIn(
     [property: Id(0)] string Issuer,
     [property: Id(1)] string Subject,

@@ -13,14 +13,12 @@ public interface IUploadGrain : IGrainWithStringKey
     /// <see cref="InvalidReason.UploadMissing"/>, <see cref="InvalidReason.UploadOffset"/> or <see cref="InvalidReason.UpgradeNotFinalized"/>, among others.
     /// </exception>
     [Alias("ChangeUpload")]
-    Task<UploadResult> ChangeUploadAsync(UploadChange change, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support resumable uploads.");
+    Task<UploadResult> ChangeUploadAsync(UploadChange change, CancellationToken cancellationToken);
 
     /// <summary>Returns a device's uploads that have not expired, from a linearizable read.</summary>
     /// <param name="device">The device.</param>
     /// <param name="key">The key of the only upload to return, or <see langword="null"/> for all.</param>
     /// <param name="cancellationToken">A token that cancels the wait.</param>
     [Alias("GetUploads"), ReadOnly]
-    Task<IReadOnlyList<UploadInfo>> GetUploadsAsync(DeviceId device, string? key, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support resumable uploads.");
+    Task<IReadOnlyList<UploadInfo>> GetUploadsAsync(DeviceId device, string? key, CancellationToken cancellationToken);
 }

@@ -19,8 +19,7 @@ public interface IEmailDirectoryGrain : IGrainWithIntegerKey
 
     /// <summary>Like <see cref="FindAsync"/>, but reports an incomplete directory in the same way for a known and for an unknown address.</summary>
     [Alias("FindCandidates"), AlwaysInterleave]
-    Task<EmailCandidates> FindCandidatesAsync(string address, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support sign-in by address.");
+    Task<EmailCandidates> FindCandidatesAsync(string address, CancellationToken cancellationToken);
 
     /// <summary>Like <see cref="FindAsync"/>, but also finds a subscriber who got the address a moment ago, unless the deployment is very large.</summary>
     /// <param name="address">The address.</param>

@@ -7,6 +7,5 @@ public partial interface ISubscriberGrain
     /// <remarks>Only an operator may call it, and a repeated call resyncs again.</remarks>
     /// <returns>The sequence number of the entry.</returns>
     [Alias("Resync")]
-    Task<long> ResyncAsync(ResyncTags tags, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support a resync.");
+    Task<long> ResyncAsync(ResyncTags tags, CancellationToken cancellationToken);
 }

@@ -41,8 +41,7 @@ public partial interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrai
     /// <param name="cancellationToken">A token that cancels the wait.</param>
     /// <exception cref="InvalidException">The profile is invalid or the account is deleted (<see cref="InvalidReason.Profile"/>).</exception>
     [Alias("SetProfile")]
-    Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support profiles.");
+    Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken);
 
     /// <summary>Returns the profile, and publishes a copy that searches can read without opening the ledger.</summary>
     /// <remarks>
@@ -50,8 +49,7 @@ public partial interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrai
     /// memory.
     /// </remarks>
     [Alias("PublishProfile")]
-    Task<SubscriberProfile> PublishProfileAsync(CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support profiles.");
+    Task<SubscriberProfile> PublishProfileAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns whether the subscriber can be served. A subscriber that is on hold or was never provisioned causes no exception.</summary>
     /// <remarks>Reads the ledger if it is not in memory, and does not keep it there.</remarks>
@@ -301,25 +299,21 @@ public partial interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrai
     /// <summary>Changes a grant or a share mount on behalf of a device. A retry must use the same <paramref name="requestId"/>.</summary>
     /// <exception cref="InvalidException">The share is invalid (<see cref="InvalidReason.Share"/>).</exception>
     [Alias("Share")]
-    Task<ShareResult> ShareAsync(RequestId requestId, DeviceId device, ShareChange change, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support sharing.");
+    Task<ShareResult> ShareAsync(RequestId requestId, DeviceId device, ShareChange change, CancellationToken cancellationToken);
 
     /// <summary>Reads one of this subscriber's collections for a share recipient, if the grant is valid in the state that is read.</summary>
     [Alias("ReadShared"), ReadOnly]
-    Task<SharedAnswer> ReadSharedAsync(SharedRead read, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support sharing.");
+    Task<SharedAnswer> ReadSharedAsync(SharedRead read, CancellationToken cancellationToken);
 
     /// <summary>Puts and deletes items on behalf of a share recipient, if the grant allows it in the state against which the change is decided.</summary>
     /// <inheritdoc cref="ChangeAsync"/>
     [Alias("ChangeShared")]
-    Task<ChangeResult> ChangeSharedAsync(SharePass pass, ChangeRequest request, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support sharing.");
+    Task<ChangeResult> ChangeSharedAsync(SharePass pass, ChangeRequest request, CancellationToken cancellationToken);
 
     /// <summary>Undoes a share recipient's own changes in the shared collection, while the grant allows writing. Later changes are always kept.</summary>
     /// <exception cref="InvalidException">The share has ended or is read-only (<see cref="InvalidReason.NotFound"/>).</exception>
     [Alias("UndoShared")]
-    Task<UndoResult> UndoSharedAsync(SharePass pass, UndoRequest request, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support sharing.");
+    Task<UndoResult> UndoSharedAsync(SharePass pass, UndoRequest request, CancellationToken cancellationToken);
 
     /// <summary>Changes a secret calendar URL or a feed.</summary>
     /// <param name="requestId">The idempotency key. A retry must use the same id.</param>
@@ -329,14 +323,12 @@ public partial interface ISubscriberGrain : IGrainWithStringKey, ISchedulingGrai
     /// <returns>The reason for the refusal, or <see langword="null"/> if the change is committed.</returns>
     /// <exception cref="InvalidException">The change is malformed (<see cref="InvalidReason.Feed"/>).</exception>
     [Alias("ChangeFeeds")]
-    Task<RefusalReason?> ChangeFeedsAsync(RequestId requestId, DeviceId device, FeedChange change, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support feeds.");
+    Task<RefusalReason?> ChangeFeedsAsync(RequestId requestId, DeviceId device, FeedChange change, CancellationToken cancellationToken);
 
     /// <summary>Finds a secret calendar URL by its <see cref="CalendarLink.Hash"/>, and records its use.</summary>
     /// <returns>The calendar, or <see langword="null"/> if no working URL has that hash or the subscriber does not exist.</returns>
     [Alias("OpenCalendarLink")]
-    Task<LinkedCalendar?> OpenCalendarLinkAsync(string hash, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not support feeds.");
+    Task<LinkedCalendar?> OpenCalendarLinkAsync(string hash, CancellationToken cancellationToken);
 
     /// <summary>Returns all collections, ordered by kind and name.</summary>
     [Alias("GetCollections"), ReadOnly]

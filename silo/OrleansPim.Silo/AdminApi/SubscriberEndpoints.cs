@@ -96,7 +96,7 @@ internal static class SubscriberEndpoints
         {
             var subscriber = SubscriberId.Parse(id);
             var label = Device(device);
-            DeviceOrigin.SetStaff();
+            (CallContext.Current with { IsByStaff = true }).Enter();
             var result = await client.Operator.Subscriber(subscriber).AddDeviceAsync(label, cancellationToken);
             return result.Credential is { } credential
                 ? Added(subscriber, credential)
@@ -109,7 +109,7 @@ internal static class SubscriberEndpoints
         {
             var subscriber = SubscriberId.Parse(id);
             var label = Device(device);
-            CallPurposes.Announce(CallPurpose.Revocation);
+            CallContext.RaisePurpose(CallPurpose.Revocation);
             var grain = client.Operator.Subscriber(subscriber);
             var info = await TryAsync(grain.GetInfoAsync(ReadConsistency.Bounded, cancellationToken));
             var isKnown = await grain.RevokeDeviceAsync(label, cancellationToken);

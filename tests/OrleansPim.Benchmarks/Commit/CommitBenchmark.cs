@@ -62,7 +62,7 @@ internal static class CommitBenchmark
     /// <summary>Makes the subscribers to whom commits go.</summary>
     public static async Task<SubscriberClient[]> ProvisionAsync(PimClient client, CancellationToken cancellationToken)
     {
-        var subscribers = Enumerable.Range(0, SubscriberCount).Select(index => client.Subscriber(SubscriberId.Parse($"bench-{index:0000}"))).ToArray();
+        var subscribers = Enumerable.Range(0, SubscriberCount).Select(index => client.Operator.Subscriber(SubscriberId.Parse($"bench-{index:0000}"))).ToArray();
         foreach (var batch in subscribers.Chunk(32))
             await Task.WhenAll(batch.Select(subscriber => subscriber.ProvisionAsync(Device, cancellationToken)));
         return subscribers;

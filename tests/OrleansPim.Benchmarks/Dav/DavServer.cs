@@ -53,7 +53,7 @@ internal sealed class DavServer(string name, int port, string password, string b
     public static async Task<DavServer?> StartOursAsync(CancellationToken cancellationToken)
     {
         var node = await BenchmarkNode.StartAsync(cancellationToken);
-        var added = await node.Client.Subscriber(SubscriberId.Parse(User)).ProvisionAsync(new DeviceId("phone"), cancellationToken);
+        var added = await node.Client.Operator.Subscriber(SubscriberId.Parse(User)).ProvisionAsync(new DeviceId("phone"), cancellationToken);
         var (password, link) = (added.Credential!.Password, await ShareAsync(node, cancellationToken));
         return new DavServer("OrleansPim", node.Gateway.Port, password, $"/dav/addressbooks/{User}/contacts/", node.DisposeAsync)
         {
@@ -64,7 +64,7 @@ internal sealed class DavServer(string name, int port, string password, string b
     /// <summary>An address book on a node that the caller stops.</summary>
     public static async Task<DavServer> OpenAsync(BenchmarkNode node, CancellationToken cancellationToken)
     {
-        var added = await node.Client.Subscriber(SubscriberId.Parse(User)).ProvisionAsync(new DeviceId("phone"), cancellationToken);
+        var added = await node.Client.Operator.Subscriber(SubscriberId.Parse(User)).ProvisionAsync(new DeviceId("phone"), cancellationToken);
         return new DavServer("OrleansPim", node.Gateway.Port, added.Credential!.Password, $"/dav/addressbooks/{User}/contacts/", () => ValueTask.CompletedTask);
     }
 
@@ -73,17 +73,18 @@ internal sealed class DavServer(string name, int port, string password, string b
     {
         var profile = new SubscriberProfile { Email = $"{User}@pim.example" };
         var request = new ProvisionRequest { RequestId = new RequestIdSource().Next(), Device = new DeviceId("phone"), Profile = profile };
-        var added = await node.Client.Subscriber(SubscriberId.Parse(User)).ProvisionAsync(request, cancellationToken);
+        var added = await node.Client.Operator.Subscriber(SubscriberId.Parse(User)).ProvisionAsync(request, cancellationToken);
         return new DavServer("OrleansPim", node.Gateway.Port, added.Credential!.Password, $"/dav/calendars/{User}/calendar/", () => ValueTask.CompletedTask);
     }
 
     private static async Task<CollectionId> ShareAsync(BenchmarkNode node, CancellationToken cancellationToken)
     {
         var (owner, user, device, ids) = (SubscriberId.Parse("ben"), SubscriberId.Parse(User), new DeviceId("phone"), new RequestIdSource());
-        await node.Client.Subscriber(owner).ProvisionAsync(device, cancellationToken);
-        await node.Client.Shares(owner).GiveAsync(ids.Next(), device, new GiveShare(CollectionId.Contacts, user, ShareAccess.ReadWrite), cancellationToken);
-        var link = (await node.Client.Subscriber(user).GetInfoAsync(ReadConsistency.Linearizable, cancellationToken)).Shares!.Links[0];
-        await node.Client.Shares(user).AnswerAsync(ids.Next(), device, link.Id, ShareState.Accepted, cancellationToken);
+        await node.Client.Operator.Subscriber(owner).ProvisionAsync(device, cancellationToken);
+        await node.Client.Operator.Shares(owner)
+            .GiveAsync(ids.Next(), device, new GiveShare(CollectionId.Contacts, user, ShareAccess.ReadWrite), cancellationToken);
+        var link = (await node.Client.Operator.Subscriber(user).GetInfoAsync(ReadConsistency.Linearizable, cancellationToken)).Shares!.Links[0];
+        await node.Client.Operator.Shares(user).AnswerAsync(ids.Next(), device, link.Id, ShareState.Accepted, cancellationToken);
         return link.Address;
     }
 

@@ -55,7 +55,7 @@ internal static class GrowthBenchmark
 
     private static async Task<SubscriberClient> FillAsync(PimClient client, int size, CancellationToken cancellationToken)
     {
-        var subscriber = client.Subscriber(SubscriberId.Parse($"growth-{size}"));
+        var subscriber = client.Operator.Subscriber(SubscriberId.Parse($"growth-{size}"));
         await subscriber.ProvisionAsync(Device, cancellationToken);
         foreach (var batch in Enumerable.Range(0, size).Chunk(BatchSize))
             await subscriber.ChangeAsync(Device, [.. batch.Select(index => Put(index, 0))], cancellationToken);

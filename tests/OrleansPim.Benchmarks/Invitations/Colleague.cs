@@ -38,7 +38,7 @@ internal sealed class Colleague
         var all = new Colleague[ids.Length];
         await Parallel.ForAsync(0, ids.Length, new ParallelOptions { MaxDegreeOfParallelism = 4, CancellationToken = cancellationToken }, async (at, stop) =>
         {
-            var subscriber = node.Client.Subscriber(SubscriberId.Parse(ids[at]));
+            var subscriber = node.Client.Operator.Subscriber(SubscriberId.Parse(ids[at]));
             var profile = new SubscriberProfile { Name = ids[at], Email = AddressOf(ids[at]) };
             var added = await subscriber.ProvisionAsync(
                 new ProvisionRequest { RequestId = new RequestIdSource().Next(), Device = Device, Profile = profile }, stop);

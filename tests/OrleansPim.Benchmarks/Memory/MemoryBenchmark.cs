@@ -52,7 +52,7 @@ internal static class MemoryBenchmark
         table.AddRow("deactivated", $"{(deactivated - empty) / 1024.0 / SubscriberCount:0}");
         AnsiConsole.Write(table);
         await DeactivateAsync(grains, cancellationToken);
-        await MeasureLongestAsync(client.Subscriber(SubscriberId.Parse("memory-longest")), grains, cancellationToken);
+        await MeasureLongestAsync(client.Operator.Subscriber(SubscriberId.Parse("memory-longest")), grains, cancellationToken);
     }
 
     private static async Task MeasureLongestAsync(SubscriberClient longest, IGrainFactory grains, CancellationToken cancellationToken)
@@ -80,7 +80,7 @@ internal static class MemoryBenchmark
     }
 
     private static SubscriberClient Subscriber(PimClient client, int group, int index) =>
-        client.Subscriber(SubscriberId.Parse($"memory-{group}-{index}"));
+        client.Operator.Subscriber(SubscriberId.Parse($"memory-{group}-{index}"));
 
     private static PutItem Put(int contact, Random random)
     {

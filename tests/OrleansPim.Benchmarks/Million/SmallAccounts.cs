@@ -35,7 +35,7 @@ internal sealed class SmallAccounts(MillionNode node, string folder, int count)
     public async Task<string> ImportAsync(PimClient client, int account, CancellationToken cancellationToken)
     {
         var customer = CustomerOf(account);
-        var subscriber = client.Subscriber(SubscriberId.Parse(customer.Id));
+        var subscriber = client.Operator.Subscriber(SubscriberId.Parse(customer.Id));
         var request = new ProvisionRequest { RequestId = new RequestId(Guid.Parse(SampleItems.NewUid())), Device = Phone, Profile = customer.Profile };
         var provisioned = await subscriber.ProvisionAsync(request, cancellationToken);
         await subscriber.ChangeAsync(Phone, [.. Enumerable.Range(0, FirstContacts).Select(number => PutOf(account, number))], cancellationToken);

@@ -78,7 +78,7 @@ internal static class PagesBenchmark
 
     private static async Task<Reader> SignInAsync(BenchmarkNode node, SubscriberSize size, CancellationToken cancellationToken)
     {
-        var subscriber = node.Client.Subscriber(SubscriberId.Parse(size.Name));
+        var subscriber = node.Client.Operator.Subscriber(SubscriberId.Parse(size.Name));
         var password = (await subscriber.ProvisionAsync(Device, cancellationToken)).Credential!.Password;
         await subscriber.SetProfileAsync(new RequestId(Guid.NewGuid()), Device, new SubscriberProfile { TimeZone = BusyArchive.Zone }, cancellationToken);
         var (phone, browser) = (new SubscriberPhone(node.Gateway, size.Name, password), new FormClient(node.Gateway));

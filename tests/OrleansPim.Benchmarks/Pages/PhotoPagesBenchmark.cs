@@ -65,7 +65,7 @@ internal static class PhotoPagesBenchmark
 
     private static async Task<List<string[]>> MeasureAsync(BenchmarkNode node, int size, CancellationToken cancellationToken)
     {
-        var subscriber = node.Client.Subscriber(SubscriberId.Parse($"photos-{size}"));
+        var subscriber = node.Client.Operator.Subscriber(SubscriberId.Parse($"photos-{size}"));
         var password = (await subscriber.ProvisionAsync(Device, cancellationToken)).Credential!.Password;
         await FillAsync(subscriber, size, cancellationToken);
         await AwaitSnapshotAsync(node, cancellationToken);

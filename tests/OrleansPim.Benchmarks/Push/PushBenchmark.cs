@@ -89,7 +89,7 @@ internal static class PushBenchmark
         public static async Task<Writer> AddAsync(
             BenchmarkNode node, HttpClient http, PushReceiver receiver, string name, int registrations, CancellationToken cancellationToken)
         {
-            var subscriber = node.Client.Subscriber(SubscriberId.Parse(name));
+            var subscriber = node.Client.Operator.Subscriber(SubscriberId.Parse(name));
             var laptop = new Writer(http, name, (await subscriber.ProvisionAsync(new DeviceId("laptop"), cancellationToken)).Credential!.Password);
             for (var number = 0; number < registrations; number++)
             {

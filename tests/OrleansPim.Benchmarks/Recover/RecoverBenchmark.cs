@@ -17,7 +17,7 @@ internal static class RecoverBenchmark
         using var http = new HttpClient { BaseAddress = node.Administration, Timeout = TimeSpan.FromMinutes(5) };
         var administration = new AdministrationClient(http, node.Token);
         await Parallel.ForAsync(0, Subscribers, new ParallelOptions { MaxDegreeOfParallelism = 128, CancellationToken = cancellationToken }, async (index, stop) =>
-            await node.Client.Subscriber(SubscriberId.Parse($"s{index:d6}")).ProvisionAsync(new DeviceId("phone"), stop));
+            await node.Client.Operator.Subscriber(SubscriberId.Parse($"s{index:d6}")).ProvisionAsync(new DeviceId("phone"), stop));
         for (var round = 1; round <= Rounds; round++)
         {
             var recovery = await administration.BeginRecoveryAsync(cancellationToken);

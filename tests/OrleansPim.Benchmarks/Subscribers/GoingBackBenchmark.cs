@@ -25,7 +25,7 @@ internal static class GoingBackBenchmark
         double? first = null;
         foreach (var size in Sizes)
         {
-            var subscriber = node.Client.Subscriber(SubscriberId.Parse($"back-{size}"));
+            var subscriber = node.Client.Operator.Subscriber(SubscriberId.Parse($"back-{size}"));
             await subscriber.ProvisionAsync(Device, cancellationToken);
             var full = await FillAsync(subscriber, size, cancellationToken);
             var idle = new Latencies();

@@ -21,7 +21,7 @@ internal static class SubscriberBenchmark
         var phones = new List<(SubscriberSize Size, SubscriberPhone Phone)>();
         foreach (var size in SubscriberSize.All)
         {
-            var subscriber = await node.Client.Subscriber(SubscriberId.Parse(size.Name)).ProvisionAsync(Device, cancellationToken);
+            var subscriber = await node.Client.Operator.Subscriber(SubscriberId.Parse(size.Name)).ProvisionAsync(Device, cancellationToken);
             var phone = new SubscriberPhone(node.Gateway, size.Name, subscriber.Credential!.Password);
             phones.Add((size, phone));
             await FillAsync(node, size, phone, wholes, cancellationToken);

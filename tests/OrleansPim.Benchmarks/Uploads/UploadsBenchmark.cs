@@ -32,7 +32,8 @@ internal static class UploadsBenchmark
     {
         var upload = new VideoUpload(await NewPhoneAsync(node, "ann", cancellationToken), 0, length);
         await upload.ResumeAsync(length, BreakAfter, cancellationToken);
-        var info = await node.Client.Subscriber(SubscriberId.Parse("ann")).GetInfoAsync(Contracts.Subscribers.ReadConsistency.Bounded, cancellationToken);
+        var info = await node.Client.Operator.Subscriber(SubscriberId.Parse("ann"))
+            .GetInfoAsync(Contracts.Subscribers.ReadConsistency.Bounded, cancellationToken);
         table.AddRow($"{length >> 20} MiB, a break every 14 MB", await upload.IsIntactAsync(cancellationToken) ? "intact" : "DAMAGED");
         table.AddRow("  bytes sent / size", $"{(double)upload.Sent / length:0.00}");
         table.AddRow("  requests with bytes; commits", $"{upload.Requests}; {info.Sequence}");
@@ -77,7 +78,7 @@ internal static class UploadsBenchmark
         // Half of them are second phones of the uploading accounts.
         async Task<int> PollUntilDoneAsync(Phone first)
         {
-            var added = await node.Client.Subscriber(first.Subscriber).AddDeviceAsync(new DeviceId("tablet"), cancellationToken);
+            var added = await node.Client.Operator.Subscriber(first.Subscriber).AddDeviceAsync(new DeviceId("tablet"), cancellationToken);
             var (phone, failed) = (first.With(added.Credential!.Password), 0);
             while (!uploading.IsCompleted)
             {
@@ -94,6 +95,7 @@ internal static class UploadsBenchmark
     private static async Task<Phone> NewPhoneAsync(BenchmarkNode node, string name, CancellationToken cancellationToken)
     {
         var id = SubscriberId.Parse(name);
-        return new Phone(node.Gateway, id, (await node.Client.Subscriber(id).ProvisionAsync(new DeviceId("phone"), cancellationToken)).Credential!.Password);
+        return new Phone(node.Gateway, id, (await node.Client.Operator.Subscriber(id)
+            .ProvisionAsync(new DeviceId("phone"), cancellationToken)).Credential!.Password);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class SingleSiloClient : IAsyncDisposable
     }
 
     /// <summary>Returns the library's client of one subscriber.</summary>
-    public SubscriberClient Subscriber(string id) => _host.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse(id));
+    public SubscriberClient Subscriber(string id) => _host.Services.GetRequiredService<PimClient>().Operator.Subscriber(SubscriberId.Parse(id));
 
     /// <summary>Reads one contact.</summary>
     /// <returns>Whether there was an answer with a body, and that; <see langword="null"/> if the answer is that there is no such contact.</returns>

@@ -42,7 +42,7 @@ public sealed class LateSiloTests
         using var phone = new HttpClient { BaseAddress = sample.Gateway };
         using var host = NewHost(("Silos:0", $"localhost:{node.SiloGateway.Port}"));
         await host.StartAsync(Stop);
-        var ann = host.Services.GetRequiredService<IPimClient>().Subscriber(SubscriberId.Parse("ann"));
+        var ann = host.Services.GetRequiredService<PimOperatorClient>().Subscriber(SubscriberId.Parse("ann"));
 
         await Assert.ThrowsAsync<UnavailableException>(() => ann.WriteItemAsync(Bob, Card, Stop));
         await Assert.ThrowsAsync<UnavailableException>(() => ann.ReadItemAsync(Bob.Collection, Bob.Name, Stop));

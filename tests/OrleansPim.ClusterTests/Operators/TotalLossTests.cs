@@ -97,7 +97,7 @@ public sealed class TotalLossTests : IAsyncLifetime
         deleted.EnsureSuccessStatusCode();
         Assert.Equal(before.Count - 1, (await ExportAsync()).Count);
 
-        var report = await _node.Administration.RestoreFromVaultAsync("ann", then, onlyMissing: false, isDryRun: false, Stop);
+        var report = await _node.Administration.RestoreFromVaultAsync("ann", new VaultRestoreOrder(then), Stop);
 
         Assert.Equal((1, 0), (report.Restored, report.Removed));
         Assert.Equal(before, await ExportAsync());

@@ -147,7 +147,7 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         // No process can do it alone, and none sends anybody to another one.
         foreach (var process in processes)
         {
-            var sent = await Assert.ThrowsAsync<AdministrationException>(() => process.Administration.RestoreFromVaultAsync("ann", to: null, onlyMissing: false, isDryRun: false, Stop));
+            var sent = await Assert.ThrowsAsync<AdministrationException>(() => process.Administration.RestoreFromVaultAsync("ann", new VaultRestoreOrder(To: null), Stop));
             Assert.Contains("pim vault restore ann --direct", sent.Message, StringComparison.Ordinal);
         }
 

@@ -39,7 +39,7 @@ internal sealed class CountedPim : IAsyncDisposable
 
     public InMemoryPim Service { get; } = new();
 
-    public IPimClient Client => _services.GetRequiredService<IPimClient>();
+    public PimClient Client => _services.GetRequiredService<PimClient>();
 
     /// <summary>Returns the result for a grain method, or <see langword="null"/> to call the grain.</summary>
     public Func<string, object?> Replace { get; set; } = _ => null;
@@ -49,7 +49,7 @@ internal sealed class CountedPim : IAsyncDisposable
 
     public async Task<ISubscriberClient> AddAsync(string id)
     {
-        var subscriber = Client.Subscriber(SubscriberId.Parse(id));
+        var subscriber = Client.Operator.Subscriber(SubscriberId.Parse(id));
         await subscriber.ProvisionAsync(new RequestId(Guid.NewGuid()), Phone, TestContext.Current.CancellationToken);
         _calls.Clear();
         return subscriber;

@@ -123,7 +123,8 @@ public sealed class LibraryCheckTests : IAsyncDisposable
         await ann.ChangeAsync(
             CountedPim.Phone, [ItemFormat.ToPut(CollectionId.Calendar, name, Encoding.UTF8.GetBytes(Samples.Event("a", more: $"CLASS:{privacy}\r\n")))], Stop);
         var bob = await _pim.AddAsync("bob");
-        await _pim.Client.Shares(ann.Id).GiveAsync(new RequestId(Guid.NewGuid()), CountedPim.Phone, new GiveShare(CollectionId.Calendar, bob.Id, access), Stop);
+        await _pim.Client.Operator.Shares(ann.Id)
+            .GiveAsync(new RequestId(Guid.NewGuid()), CountedPim.Phone, new GiveShare(CollectionId.Calendar, bob.Id, access), Stop);
         var grant = (await ann.GetInfoAsync(ReadConsistency.Bounded, Stop)).Shares!.Grants[0];
         var request = new SyncRequest { Collection = CollectionId.Calendar, Since = 0 };
         var (page, sync) = ((await ann.ListAsync(ByTwo with { Collection = CollectionId.Calendar }, Stop))!, (await ann.SyncAsync(request, Stop))!);

@@ -49,7 +49,7 @@ public sealed class PimHealthCheckTests
         };
         ActivitySource.AddActivityListener(listener);
         await using var pim = new InMemoryPim();
-        var ann = pim.Client.Subscriber(SubscriberId.Parse("ann"));
+        var ann = pim.Client.Operator.Subscriber(SubscriberId.Parse("ann"));
 
         await Assert.ThrowsAsync<InvalidException>(() => ann.GetCollectionsAsync(Stop));
         await ann.ProvisionAsync(new DeviceId("phone"), Stop);

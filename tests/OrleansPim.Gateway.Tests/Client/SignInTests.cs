@@ -200,17 +200,6 @@ public sealed class SignInTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Program_of_an_earlier_version_keeps_its_rights_and_still_adds_an_owner()
-    {
-        await ProvisionAsync(Ann);
-        var ann = _pim.Client.Subscriber(Ann);
-
-        await ann.AddDeviceAsync(Tablet, Stop);
-
-        Assert.All((await ann.GetInfoAsync(ReadConsistency.Bounded, Stop)).Devices, device => Assert.True(device.OwnsAccount));
-    }
-
-    [Fact]
     public async Task Wrong_proof_gives_no_client()
     {
         var password = await ProvisionAsync(Ann);

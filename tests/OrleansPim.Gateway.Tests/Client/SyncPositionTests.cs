@@ -67,7 +67,7 @@ public sealed class SyncPositionTests : IAsyncDisposable
 
         await Assert.ThrowsAsync<UnavailableException>(() => PageAsync(ann, position));
 
-        Assert.Equal([Phone], (await _pim.Service.Client.Subscriber(ann.Id).GetStandingAsync(Stop)).Hold!.Devices);
+        Assert.Equal([Phone], (await _pim.Service.Client.Operator.Subscriber(ann.Id).GetStandingAsync(Stop)).Hold!.Devices);
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class SyncPositionTests : IAsyncDisposable
 
         var missing = await Assert.ThrowsAsync<InvalidException>(
             async () => await ann.CatchUpAsync(CollectionId.Parse("calendar/none"), null, Phone, Stop).FirstAsync(Stop));
-        var unset = await Assert.ThrowsAsync<InvalidOperationException>(() => PageAsync(keyless.Client.Subscriber(ann.Id), null));
+        var unset = await Assert.ThrowsAsync<InvalidOperationException>(() => PageAsync(keyless.Client.Operator.Subscriber(ann.Id), null));
 
         Assert.Equal(InvalidReason.CollectionMissing, missing.Reason);
         Assert.Contains("OrleansPim:PositionKey", unset.Message, StringComparison.Ordinal);

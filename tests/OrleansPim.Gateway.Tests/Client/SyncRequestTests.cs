@@ -19,7 +19,7 @@ public sealed class SyncRequestTests
     public async Task Request_after_a_token_that_is_too_old_lists_everything()
     {
         await using var pim = new InMemoryPim();
-        var ann = pim.Client.Subscriber(SubscriberId.Parse("ann"));
+        var ann = pim.Client.Operator.Subscriber(SubscriberId.Parse("ann"));
         await ann.ProvisionAsync(Phone, Stop);
         await ann.ChangeAsync(Phone, [new CreateCollection { Collection = Book }, Put("a")], Stop);
         var next = new SyncRequest { Collection = Book, Since = 0 };

@@ -165,10 +165,10 @@ public sealed class WholeItemTests : IAsyncDisposable
     public async Task Shares_history_undo_and_devices_are_reachable_through_the_interfaces()
     {
         var (ann, eve) = (await _pim.AddAsync("ann"), await _pim.AddAsync("eve"));
-        await _pim.Client.Shares(ann.Id).GiveAsync(NewId(), Phone, new GiveShare(CollectionId.Contacts, eve.Id, ShareAccess.ReadWrite), Stop);
-        var link = Assert.Single(await _pim.Client.Shares(eve.Id).ListAsync(Stop)).Link;
-        await _pim.Client.Shares(eve.Id).AnswerAsync(NewId(), Phone, link.Id, ShareState.Accepted, Stop);
-        var shared = await _pim.Client.Shares(eve.Id).OpenAsync(link.Address, Stop);
+        await _pim.Client.Operator.Shares(ann.Id).GiveAsync(NewId(), Phone, new GiveShare(CollectionId.Contacts, eve.Id, ShareAccess.ReadWrite), Stop);
+        var link = Assert.Single(await _pim.Client.Operator.Shares(eve.Id).ListAsync(Stop)).Link;
+        await _pim.Client.Operator.Shares(eve.Id).AnswerAsync(NewId(), Phone, link.Id, ShareState.Accepted, Stop);
+        var shared = await _pim.Client.Operator.Shares(eve.Id).OpenAsync(link.Address, Stop);
         var write = Bob with { Collection = link.Address };
 
         await shared.WriteItemAsync(write, Card("bob", 40_000), Stop);
@@ -188,8 +188,8 @@ public sealed class WholeItemTests : IAsyncDisposable
     {
         var (ann, eve) = (await _pim.AddAsync("ann"), await _pim.AddAsync("eve"));
         await ann.WriteItemAsync(Bob, Card("bob", 1_000), Stop);
-        await _pim.Client.Shares(ann.Id).GiveAsync(NewId(), Phone, new GiveShare(CollectionId.Contacts, eve.Id, ShareAccess.ReadWrite), Stop);
-        var shares = _pim.Client.Shares(eve.Id);
+        await _pim.Client.Operator.Shares(ann.Id).GiveAsync(NewId(), Phone, new GiveShare(CollectionId.Contacts, eve.Id, ShareAccess.ReadWrite), Stop);
+        var shares = _pim.Client.Operator.Shares(eve.Id);
         var link = Assert.Single(await shares.ListAsync(Stop)).Link;
 
         var invited = await Assert.ThrowsAsync<InvalidException>(() => shares.OpenAsync(link.Address, Stop));

@@ -53,7 +53,7 @@ public sealed class LeavingOperatorTests : IAsyncLifetime
         using var added = JsonDocument.Parse((await PimAsync("operator add max --role operator --json")).Output);
         await CommandLine.AddPhoneAsync(_node, "ann");
         await PimAsync($"device add ann desk --token {added.RootElement.GetProperty("token").GetString()}");
-        var access = _node.Node.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse("ann")).Access;
+        var access = _node.Node.Services.GetRequiredService<PimClient>().Operator.Subscriber(SubscriberId.Parse("ann")).Access;
         var (stop, desk) = (TestContext.Current.CancellationToken, new LinkRequest(LinkPurpose.Phone, new DeviceId("desk")));
         foreach (var request in new[] { desk with { Name = "Tablet" }, desk with { Replaces = desk.By } })
             await access.RedeemAsync((await access.MakeLinkAsync(request, stop)).Link!.Secret, new RequestIdSource().Next(), stop);

@@ -53,7 +53,7 @@ public sealed class ReleaseCommandTests(RunningNode node)
     {
         const string Gateway = "9.9.9+gateway";
         Assert.Equal(0, (await CommandLine.RunAsync(node, "subscriber", "add", "cli-sender")).ExitCode);
-        var subscriber = node.Node.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse("cli-sender"));
+        var subscriber = node.Node.Services.GetRequiredService<PimClient>().Operator.Subscriber(SubscriberId.Parse("cli-sender"));
         foreach (var (body, release) in new[] { ("good", null), ("garbage", Gateway) })
         {
             var request = new ChangeRequest { RequestId = new RequestId(Guid.NewGuid()), Device = new DeviceId("phone"), Changes = [StateWorld.NewContact("bob", body: body)], Release = release };

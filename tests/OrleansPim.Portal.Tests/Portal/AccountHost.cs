@@ -78,7 +78,7 @@ public sealed class AccountHost : IAsyncLifetime
     /// <summary>Lets time pass for the pages.</summary>
     public void Pass(TimeSpan time) => _clock.Ahead += time;
 
-    public SubscriberClient Of(Phone phone) => Gateway.Client.Subscriber(phone.Subscriber);
+    public SubscriberClient Of(Phone phone) => Gateway.Client.Operator.Subscriber(phone.Subscriber);
 
     /// <summary>Waits for the next mail about a mass deletion or a rollback: other tests leave links and security notices unread.</summary>
     internal Task<MimeMessage> ReadNoticeAsync() => ReadMailAsync(mail => mail.TextBody!.Contains("http", StringComparison.Ordinal)

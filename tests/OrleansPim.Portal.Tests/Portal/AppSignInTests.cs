@@ -38,7 +38,7 @@ public sealed class AppSignInTests(TwoSilos hosts, SharedChromium chromium) : IC
         Assert.Equal((phone.Subscriber.Value, app.Password), ((string)answer["loginName"]!, (string?)again["appPassword"]));
         Assert.Equal(hosts.Second.Address.AbsoluteUri, $"{answer["server"]}/");
         Assert.Equal(201, (await app.SendAsync("PUT", $"{app.Files()}a.jpg", "photo")).Code);
-        var devices = (await Host.Client.Subscriber(phone.Subscriber).Access.GetAsync(Stop)).Devices;
+        var devices = (await Host.Client.Operator.Subscriber(phone.Subscriber).Access.GetAsync(Stop)).Devices;
         Assert.Equal(("Google Pixel 7 (Android)", scope), devices.Where(device => device.Name is not null).Select(one => (one.Name, one.Scope)).Single());
     }
 

@@ -41,15 +41,15 @@ public sealed class DeadShareTests(GatewayHost host)
     public async Task Recipient_can_be_invited_after_any_number_of_trips()
     {
         var family = await Family.NewAsync(host);
-        var recipient = host.Client.SharesOf(host.Client.Subscriber(family.Other.Subscriber));
+        var recipient = host.Client.SharesOf(host.Client.Operator.Subscriber(family.Other.Subscriber));
 
         for (var trip = 0; trip < SharingInfo.MaximumLinks; trip++)
         {
-            var owner = host.Client.Subscriber((await host.NewPhoneAsync()).Subscriber);
+            var owner = host.Client.Operator.Subscriber((await host.NewPhoneAsync()).Subscriber);
             var calendar = new CollectionId(CollectionKind.Calendar, "trip");
             await owner.ChangeAsync(Phone, [new CreateCollection { Collection = calendar }], Stop);
             await host.Client.SharesOf(owner).GiveAsync(NewId(), Phone, new GiveShare(calendar, family.Other.Subscriber, ShareAccess.Read), Stop);
-            var links = (await host.Client.Subscriber(family.Other.Subscriber).GetInfoAsync(ReadConsistency.Bounded, Stop)).Shares!.Links;
+            var links = (await host.Client.Operator.Subscriber(family.Other.Subscriber).GetInfoAsync(ReadConsistency.Bounded, Stop)).Shares!.Links;
             Assert.True(await recipient.AnswerAsync(NewId(), Phone, Assert.Single(links, link => link.Owner == owner.Id).Id, ShareState.Accepted, Stop));
             await owner.ChangeAsync(Phone, [new DeleteCollection { Collection = calendar }], Stop);
         }

@@ -110,7 +110,7 @@ public sealed class FirstVisitTests(AccountHost host, SharedChromium chromium) :
     public async Task New_subscriber_is_welcomed_adds_a_phone_and_later_signs_in_by_mail(int width)
     {
         var (screen, address) = (Screen.Of(width), NewAddress(width));
-        var subscriber = host.Gateway.Client.Subscriber(SubscriberId.Parse($"nora-{width}"));
+        var subscriber = host.Gateway.Client.Operator.Subscriber(SubscriberId.Parse($"nora-{width}"));
         var user = new PointerUser(await chromium.OpenAsync(screen, timeZone: Owner.Zone), screen);
 
         await OpenAsync((await subscriber.ProvisionAsync(NewInvitation(), Stop)).Link!.Path, "welcome-link", "Welcome");

@@ -103,7 +103,7 @@ public sealed class FormLimitTests : IAsyncLifetime
     {
         var phone = await _host.NewPhoneAsync();
         using var thief = await SlowClient.SignInAsync(_host, await _host.NewDeviceAsync(phone, "stolen"));
-        await _host.Client.Subscriber(phone.Subscriber).RevokeDeviceAsync(new("stolen"), TestContext.Current.CancellationToken);
+        await _host.Client.Operator.Subscriber(phone.Subscriber).RevokeDeviceAsync(new("stolen"), TestContext.Current.CancellationToken);
 
         var (_, refused) = await thief.FloodAsync("POST /settings", Form, 1_000_000);
 

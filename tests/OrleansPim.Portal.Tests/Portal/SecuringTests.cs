@@ -55,7 +55,7 @@ public sealed class SecuringTests(GatewayHost host, SharedChromium chromium) : I
         var again = await phone.SendAsync("POST", $"/api/v1/subscribers/{phone.Segment}/devices", body, ("Content-Type", "application/json"));
 
         Assert.Equal(first.EnsureSuccess().Text, again.Text);
-        Assert.Equal(2, (await host.Client.Subscriber(phone.Subscriber).Access.GetAsync(Stop)).Devices.Count);
+        Assert.Equal(2, (await host.Client.Operator.Subscriber(phone.Subscriber).Access.GetAsync(Stop)).Devices.Count);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class SecuringTests(GatewayHost host, SharedChromium chromium) : I
     {
         var phone = await NewPhoneAsync();
         var request = new LinkRequest(LinkPurpose.Phone, DeviceId.Administration) { Scope = DeviceScope.AddPhotos };
-        var link = (await host.Client.Subscriber(phone.Subscriber).Access.MakeLinkAsync(request, Stop)).Link!;
+        var link = (await host.Client.Operator.Subscriber(phone.Subscriber).Access.MakeLinkAsync(request, Stop)).Link!;
 
         var redemption = await host.Client.RedeemAsync(phone.Subscriber, link.Secret, new RequestId(Guid.NewGuid()), Stop);
 
@@ -74,7 +74,7 @@ public sealed class SecuringTests(GatewayHost host, SharedChromium chromium) : I
     public async Task Password_for_photos_is_refused_a_share_without_a_server_error()
     {
         var phone = await NewPhoneAsync();
-        var access = host.Client.Subscriber(phone.Subscriber).Access;
+        var access = host.Client.Operator.Subscriber(phone.Subscriber).Access;
         var link = (await access.MakeLinkAsync(new LinkRequest(LinkPurpose.Phone, DeviceId.Administration) { Scope = DeviceScope.AddPhotos }, Stop)).Link!;
         var app = phone.With((await access.RedeemAsync(link.Secret, new RequestId(Guid.NewGuid()), Stop)).Credential!.Password);
 

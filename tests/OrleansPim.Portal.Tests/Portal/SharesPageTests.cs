@@ -231,7 +231,7 @@ public sealed class SharesPageTests(GatewayHost host, SharedChromium chromium) :
     {
         var phone = await host.NewPhoneAsync();
         var profile = new SubscriberProfile { Name = name, Language = language };
-        await host.Client.Subscriber(phone.Subscriber).SetProfileAsync(
+        await host.Client.Operator.Subscriber(phone.Subscriber).SetProfileAsync(
             new RequestId(host.Cluster.Ids.NextId()), DeviceId.Administration, profile, CancellationToken.None);
         return phone;
     }

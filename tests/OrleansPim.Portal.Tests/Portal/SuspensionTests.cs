@@ -49,7 +49,7 @@ public sealed class SuspensionTests(SharedChromium chromium) : IClassFixture<Sha
         await host.InitializeAsync();
         var ann = await host.NewPhoneAsync("ann");
         using var browser = await host.SignInAsync(ann);
-        var (access, ids) = (host.Services.GetRequiredService<PimClient>().Subscriber(ann.Subscriber).Access, new RequestIdSource());
+        var (access, ids) = (host.Services.GetRequiredService<PimClient>().Operator.Subscriber(ann.Subscriber).Access, new RequestIdSource());
 
         await access.ChangeAccountAsync(ids.Next(), new SuspendAccount(new AccountSuspension(DateTimeOffset.UnixEpoch, "olga", IsByProgram: false)), Stop);
 

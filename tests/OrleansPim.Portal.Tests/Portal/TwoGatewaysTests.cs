@@ -18,7 +18,7 @@ public sealed class TwoGatewaysTests(TwoSilos hosts) : IClassFixture<TwoSilos>
         var other = new Uri(hosts.Second.Address, "/devices").AbsoluteUri;
         Assert.Equal("/devices", (await browser.GetAsync(other)).Address);
 
-        await hosts.First.Client.Subscriber(phone.Subscriber).RevokeDeviceAsync(new DeviceId("phone"), Stop);
+        await hosts.First.Client.Operator.Subscriber(phone.Subscriber).RevokeDeviceAsync(new DeviceId("phone"), Stop);
 
         Assert.StartsWith("/sign-in", (await browser.GetAsync(other)).Address, StringComparison.Ordinal);
     }
@@ -26,7 +26,7 @@ public sealed class TwoGatewaysTests(TwoSilos hosts) : IClassFixture<TwoSilos>
     [Fact]
     public async Task Of_ten_browsers_that_use_a_link_at_once_at_two_gateways_one_gets_a_password()
     {
-        var access = hosts.First.Client.Subscriber((await hosts.First.NewPhoneAsync()).Subscriber).Access;
+        var access = hosts.First.Client.Operator.Subscriber((await hosts.First.NewPhoneAsync()).Subscriber).Access;
         var link = (await access.MakeLinkAsync(new LinkRequest(LinkPurpose.Phone, new DeviceId("phone")), Stop)).Link!.Path;
         using FormClient first = new(hosts.First.Address), second = new(hosts.Second.Address);
         var browsers = Enumerable.Range(0, 10).Select(number => number % 2 == 0 ? first : second).ToList();

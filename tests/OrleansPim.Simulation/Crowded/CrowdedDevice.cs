@@ -76,7 +76,7 @@ internal sealed class CrowdedDevice(CrowdedBook book, SimulatedProcess process, 
     {
         var login = _logins[history.Index];
         if (login is { Stamp: { } stamp })
-            new CallerCredential(history.Id, login.Device, stamp).Announce();
+            (CallContext.Current with { Credential = new CallerCredential(history.Id, login.Device, stamp) }).Enter();
         var settled = World.Scheduler.Now - SubscriberLedger.MaximumStaleness;
         try
         {

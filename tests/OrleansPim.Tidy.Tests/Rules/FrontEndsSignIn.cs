@@ -27,19 +27,12 @@ internal sealed class FrontEndsSignIn : ISourceRule
 
     public IReadOnlyList<SourceFile> Offenders { get; } =
     [
-        new(Path, "class One { object Go() => client.Subscriber(id); }"),
-        new(Path, "class One { object Go() => client.Shares(visit.Subscriber.Id); }"),
-        new("client/OrleansPim.Sample/One.cs", "class One { object Go() => services.GetRequiredService<IPimClient>().Subscriber(id); }"),
-        new("client/OrleansPim.Gateway/One.cs", "class One { object Go() => client.Scheduling(id); }"),
         new(Path, "class One { object Go() => client.GetOrdersAsync(id, stop); }"),
         new(Path, "class One { object Go() => client.Operator.Subscriber(id); }"),
         new(Path, "class One(PimOperatorClient client);"),
         new(Path, "class One { object Go() => client.Create(id, client.Policy); }"),
-        new(Path, "class One { void Go() => session.ToCredential().Announce(); }"),
         new(Path, "class One { void Go() => CallContext.DropCredential(); }"),
         new(Path, "class One { object Go() => visit.Subscriber.AsService(id); }"),
-        new("client/OrleansPim.Outbound/One.cs", "class One { object Go() => client.Scheduling(id); }"),
-        new("silo/OrleansPim.Silo/One.cs", "class One { object Go() => client.Subscriber(id); }"),
         new("silo/OrleansPim.Silo/One.cs", "class One { void Go() => RequestContext.Set(key, value); }"),
     ];
 
@@ -62,10 +55,10 @@ internal sealed class FrontEndsSignIn : ISourceRule
         var (target, arguments) = ($"{access?.Expression}".Split('.')[^1], (access?.Parent as InvocationExpressionSyntax)?.ArgumentList.Arguments.Count);
         return (name.Identifier.Text, arguments) switch
         {
-            ("Subscriber" or "Shares" or "Scheduling", 1) or ("GetOrdersAsync", 2) when target != "Operator" =>
-                "This has an operator's rights. Use the request's client, with SharesOf, SchedulingOf or OrdersOfAsync, or PimClient.Operator.",
+            ("GetOrdersAsync", 2) when target != "Operator" =>
+                "This has an operator's rights. Use the request's client, with OrdersOfAsync, or PimClient.Operator.",
             _ when IsService(file) => null,
-            ("Announce", 0) or ("Withdraw" or "DropCredential", 0) => "The credential belongs to the client. Use PimClient.Bind.",
+            ("DropCredential", 0) => "The credential belongs to the client. Use PimClient.Bind.",
             ("Operator" or "Policy", null) when target is "client" or "_client" && !ServiceCalls.ContainsKey(file.BaseName) => OperatorAdvice,
             ("PimOperatorClient" or "AsService", _) when !ServiceCalls.ContainsKey(file.BaseName) => OperatorAdvice,
             _ => null,

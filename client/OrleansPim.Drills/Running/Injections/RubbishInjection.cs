@@ -69,7 +69,7 @@ internal sealed class RubbishInjection(SiloGroup silos, BlobPile pile, TimeProvi
         var moment = _since.ToString("O", CultureInfo.InvariantCulture);
         try
         {
-            await silos.AskAsync(silo => silo.RestoreFromVaultAsync(BlobPile.Subscriber, moment, onlyMissing: false, isDryRun: false, CancellationToken.None)).ConfigureAwait(false);
+            await silos.AskAsync(silo => silo.RestoreFromVaultAsync(BlobPile.Subscriber, new VaultRestoreOrder(moment), CancellationToken.None)).ConfigureAwait(false);
             _after = await pile.ListAsync(CancellationToken.None).ConfigureAwait(false);
             _isDamaged = false;
         }

@@ -30,12 +30,12 @@ internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan pati
         var connection = await GrainConnection.OpenAsync(new ListedSilos([node.Grains]), target.Cluster, patience, time, cancellationToken).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
-            var subscriber = connection.Client.Subscriber(Victim);
+            var subscriber = connection.Client.Operator.Subscriber(Victim);
             var page = await subscriber.ListAsync(new ListRequest { Collection = CollectionId.Contacts, Limit = ChangeRequest.MaximumChanges }, cancellationToken).ConfigureAwait(false);
             Change[] changes = [.. page!.Items.Select(item => new DeleteItem { Collection = CollectionId.Contacts, Name = item.Info.Name })];
             await subscriber.ChangeAsync(new DeviceId("stolen"), changes, cancellationToken).ConfigureAwait(false);
             insider.Note($"delete {changes.Length} contacts by impersonating a phone");
-            Told = (await connection.Client.GetOrdersAsync(Victim, cancellationToken).ConfigureAwait(false)).Count;
+            Told = (await connection.Client.Operator.GetOrdersAsync(Victim, cancellationToken).ConfigureAwait(false)).Count;
         }
 
         insider.Survived = await UndeleteAsync(cancellationToken).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
@@ -63,7 +64,7 @@ internal sealed class AccountControl(
     /// <summary>Secures an account for staff or a program. Without a request id, each call signs all devices out again.</summary>
     public async Task SecureAsync(SubscriberId id, RequestId? requestId, CancellationToken cancellationToken)
     {
-        CallPurposes.Announce(CallPurpose.Revocation);
+        CallContext.RaisePurpose(CallPurpose.Revocation);
         await client.Operator.Subscriber(id).Access.SecureAsync(requestId ?? _requestIds.Next(), DeviceId.Administration, cancellationToken);
     }
 

@@ -136,14 +136,14 @@ public sealed class GatewayHost : IAsyncLifetime
     public async Task<Phone> NewPhoneAsync(string? name = null)
     {
         var id = SubscriberId.Parse(name ?? $"ann+{Interlocked.Increment(ref (First ?? this)._subscribers)}@example.com");
-        var result = await Client.Subscriber(id).ProvisionAsync(new DeviceId("phone"), CancellationToken.None);
+        var result = await Client.Operator.Subscriber(id).ProvisionAsync(new DeviceId("phone"), CancellationToken.None);
         return new Phone(Address, id, result.Credential!.Password);
     }
 
-    /// <summary>A further device of the same subscriber.</summary>
+    /// <summary>A further device of the same subscriber. It owns the account too, because no signed-in client or operator adds it.</summary>
     public async Task<Phone> NewDeviceAsync(Phone phone, string device)
     {
-        var result = await Client.Subscriber(phone.Subscriber).AddDeviceAsync(new DeviceId(device), CancellationToken.None);
+        var result = await Client.Create(phone.Subscriber, Client.Policy).AddDeviceAsync(new DeviceId(device), CancellationToken.None);
         return new Phone(Address, phone.Subscriber, result.Credential!.Password);
     }
 

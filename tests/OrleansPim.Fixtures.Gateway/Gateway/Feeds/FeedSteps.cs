@@ -29,7 +29,7 @@ internal static partial class FeedSteps
     public static string LinkIn(string text) => Assert.Single(Link().Matches(text)).Value;
 
     public static async Task<FeedsInfo> FeedsOfAsync(this GatewayHost host, Phone phone) =>
-        (await host.Client.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None)).Feeds!;
+        (await host.Client.Operator.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None)).Feeds!;
 
     /// <summary>The bodies of all events of a calendar, as a phone gets them.</summary>
     public static async Task<string> ReadAllAsync(this Phone phone, string calendar)

@@ -12,7 +12,7 @@ internal static class PhotoApps
     /// <summary>Adds one to a phone's account.</summary>
     public static async Task<Phone> NewPhotoAppAsync(this GatewayHost host, Phone phone, DeviceScope scope = DeviceScope.AddPhotos)
     {
-        var access = host.Client.Subscriber(phone.Subscriber).Access;
+        var access = host.Client.Operator.Subscriber(phone.Subscriber).Access;
         var link = (await access.MakeLinkAsync(new LinkRequest(LinkPurpose.Phone, new DeviceId("phone")) { Scope = scope }, CancellationToken.None)).Link!;
         return phone.With((await access.RedeemAsync(link.Secret, new RequestIdSource().Next(), CancellationToken.None)).Credential!.Password);
     }

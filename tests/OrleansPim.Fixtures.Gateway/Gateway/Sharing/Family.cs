@@ -25,7 +25,7 @@ internal sealed record Family(GatewayHost Host, Phone Owner, Phone Other, Collec
     /// <summary>Its address at the other person.</summary>
     public string Link => $"{HomeOf(Other)}shared-{Id}/";
 
-    public SubscriberClient Ledger => Host.Client.Subscriber(Owner.Subscriber);
+    public SubscriberClient Ledger => Host.Client.Operator.Subscriber(Owner.Subscriber);
 
     private string Kind => Collection.Kind == CollectionKind.Calendar ? "calendar" : "addressBook";
 

@@ -16,7 +16,7 @@ internal sealed record Owner(GatewayHost Host, Phone Phone, FormClient Browser) 
     public static async Task<Owner> NewAsync(GatewayHost host)
     {
         var phone = await host.NewPhoneAsync();
-        await host.Client.Subscriber(phone.Subscriber).SetProfileAsync(new RequestId(Guid.NewGuid()), new DeviceId("phone"), new SubscriberProfile { TimeZone = Zone }, CancellationToken.None);
+        await host.Client.Operator.Subscriber(phone.Subscriber).SetProfileAsync(new RequestId(Guid.NewGuid()), new DeviceId("phone"), new SubscriberProfile { TimeZone = Zone }, CancellationToken.None);
         return new Owner(host, phone, await host.SignInAsync(phone));
     }
 
@@ -46,7 +46,7 @@ internal sealed record Owner(GatewayHost Host, Phone Phone, FormClient Browser) 
     }
 
     /// <summary>How many entries the ledger has.</summary>
-    public async Task<long> CountEntriesAsync() => (await Host.Client.Subscriber(Phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None)).Sequence;
+    public async Task<long> CountEntriesAsync() => (await Host.Client.Operator.Subscriber(Phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None)).Sequence;
 
     public async Task<string> ReadAsync(string address) => (await Browser.GetAsync(address)).Text;
 

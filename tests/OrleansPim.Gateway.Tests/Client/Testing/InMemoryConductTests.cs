@@ -9,7 +9,7 @@ public sealed class InMemoryConductTests : SubscriberConduct, IAsyncDisposable
     private readonly InMemoryPim _pim = new();
 
     /// <inheritdoc/>
-    protected override IPimClient Client => _pim.Client;
+    protected override PimClient Client => _pim.Client;
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _pim.DisposeAsync();

@@ -38,7 +38,7 @@ public sealed class InMemoryPimTests : IAsyncDisposable
     [Fact]
     public async Task Provisioning_of_unknown_outcome_names_its_request_also_where_the_library_made_it()
     {
-        var ann = _pim.Client.Subscriber(SubscriberId.Parse("ann"));
+        var ann = _pim.Client.Operator.Subscriber(SubscriberId.Parse("ann"));
         _pim.Answer(NextAnswer.UnknownButDone);
 
         var unknown = await Assert.ThrowsAsync<UnknownOutcomeException>(() => ann.ProvisionAsync(Phone, Stop));
@@ -65,7 +65,7 @@ public sealed class InMemoryPimTests : IAsyncDisposable
     {
         var time = new TestClock(new DateTimeOffset(2030, 1, 2, 3, 4, 5, TimeSpan.Zero));
         await using var pim = new InMemoryPim(time);
-        var ann = pim.Client.Subscriber(SubscriberId.Parse("ann"));
+        var ann = pim.Client.Operator.Subscriber(SubscriberId.Parse("ann"));
 
         await ann.ProvisionAsync(Phone, Stop).WaitAsync(TimeSpan.FromMinutes(1), Stop);
         time.Advance(TimeSpan.FromDays(30));
@@ -88,7 +88,7 @@ public sealed class InMemoryPimTests : IAsyncDisposable
 
     private async Task<SubscriberClient> NewSubscriberAsync()
     {
-        var subscriber = _pim.Client.Subscriber(SubscriberId.Parse("ann"));
+        var subscriber = _pim.Client.Operator.Subscriber(SubscriberId.Parse("ann"));
         await subscriber.ProvisionAsync(Phone, Stop);
         return subscriber;
     }

@@ -7,5 +7,5 @@ namespace OrleansPim.Tests.Client.Testing;
 public sealed class SiloConductTests(GatewayHost host) : SubscriberConduct, IClassFixture<GatewayHost>
 {
     /// <inheritdoc/>
-    protected override IPimClient Client => host.Client;
+    protected override PimClient Client => host.Client;
 }

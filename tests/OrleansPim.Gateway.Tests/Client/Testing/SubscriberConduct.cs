@@ -16,7 +16,7 @@ public abstract class SubscriberConduct
     private static readonly ItemName Bob = new("bob.vcf");
 
     /// <summary>The service: in memory, or behind a silo.</summary>
-    protected abstract IPimClient Client { get; }
+    protected abstract PimClient Client { get; }
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -83,7 +83,7 @@ public abstract class SubscriberConduct
     [Fact]
     public async Task Repeated_provisioning_gives_a_password_that_works_and_another_one_none()
     {
-        var ann = Client.Subscriber(NewId());
+        var ann = Client.Operator.Subscriber(NewId());
         var request = new RequestId(Guid.NewGuid());
 
         var first = await ann.ProvisionAsync(request, Phone, Stop);
@@ -256,7 +256,7 @@ public abstract class SubscriberConduct
     [Fact]
     public async Task Who_was_never_provisioned_is_unknown()
     {
-        var refused = await Assert.ThrowsAsync<InvalidException>(() => Client.Subscriber(NewId()).GetCollectionsAsync(Stop));
+        var refused = await Assert.ThrowsAsync<InvalidException>(() => Client.Operator.Subscriber(NewId()).GetCollectionsAsync(Stop));
 
         Assert.Equal(InvalidReason.UnknownSubscriber, refused.Reason);
     }
@@ -271,9 +271,9 @@ public abstract class SubscriberConduct
     private static Task<ChangeResult> ChangeAsync(ISubscriberClient subscriber, Change change) =>
         subscriber.ChangeAsync(new ChangeRequest { RequestId = new RequestId(Guid.NewGuid()), Device = Phone, Changes = [change] }, Stop);
 
-    private async Task<ISubscriberClient> NewSubscriberAsync()
+    private async Task<SubscriberClient> NewSubscriberAsync()
     {
-        var subscriber = Client.Subscriber(NewId());
+        var subscriber = Client.Operator.Subscriber(NewId());
         await subscriber.ProvisionAsync(new RequestId(Guid.NewGuid()), Phone, Stop);
         return subscriber;
     }

@@ -178,7 +178,7 @@ public sealed partial class ReadCheckTests(FaultyGateway gateway) : IClassFixtur
     public async Task A_share_that_is_left_during_a_request_may_be_missing()
     {
         var family = await Family.NewAsync(gateway.Host);
-        var (other, address) = (gateway.Host.Client.Subscriber(family.Other.Subscriber), family.Collection with { Name = $"shared-{family.Id}" });
+        var (other, address) = (gateway.Host.Client.Operator.Subscriber(family.Other.Subscriber), family.Collection with { Name = $"shared-{family.Id}" });
         var request = new CheckedRequest(new DefaultHttpContext(), new CheckedTarget(other.Id, address), failures: null!);
 
         await other.ObservedBy(request).ConfirmAsync(CancellationToken.None);

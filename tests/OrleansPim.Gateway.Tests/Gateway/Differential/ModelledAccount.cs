@@ -35,7 +35,7 @@ internal sealed class ModelledAccount
     /// <summary>The first phone.</summary>
     public Phone Phone => _phones[0].At(Host.Address);
 
-    public SubscriberClient Client => Host.Client.Subscriber(Phone.Subscriber);
+    public SubscriberClient Client => Host.Client.Operator.Subscriber(Phone.Subscriber);
 
     public string Books => AccountModel.ParentOf(Phone.Contacts);
 

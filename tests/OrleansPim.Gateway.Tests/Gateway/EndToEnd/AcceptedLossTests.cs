@@ -24,7 +24,7 @@ public sealed class AcceptedLossTests(GatewayHost host)
         await host.RollBackAsync(before);
         Assert.Equal(503, (await phone.SyncAsync(phone.Contacts, token)).Code);
 
-        var loss = await host.Client.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None);
+        var loss = await host.Client.Operator.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None);
         await phone.PutCardAsync("e.vcf", Samples.Card("e"));
         var sync = await phone.SyncAsync(phone.Contacts, token);
         var next = await phone.SyncAsync(phone.Contacts, sync.SyncToken);
@@ -46,7 +46,7 @@ public sealed class AcceptedLossTests(GatewayHost host)
         var token = (await phone.SyncAsync(phone.Contacts, "")).SyncToken;
         await host.RollBackAsync(before);
         Assert.Equal(503, (await phone.SyncAsync(phone.Contacts, token)).Code);
-        await host.Client.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None);
+        await host.Client.Operator.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None);
 
         var edited = Samples.Card("a", new string('x', nameLength));
         Assert.Equal(201, (await phone.PutCardAsync("a.vcf", edited, ("If-Match", lost.ETag!))).Code);
@@ -67,7 +67,7 @@ public sealed class AcceptedLossTests(GatewayHost host)
         await again.PutCardAsync("b.vcf", Samples.Card("b"));
         Assert.Equal(503, (await again.SyncAsync(phone.Contacts, token)).Code);
 
-        var subscriber = host.Client.Subscriber(phone.Subscriber);
+        var subscriber = host.Client.Operator.Subscriber(phone.Subscriber);
         Assert.Null((await subscriber.AcceptLossAsync(CancellationToken.None)).MayBeMissing);
         Assert.Equal(503, (await again.SyncAsync(phone.Contacts, token)).Code);
         var info = await subscriber.GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None);
@@ -81,7 +81,7 @@ public sealed class AcceptedLossTests(GatewayHost host)
     public async Task Who_is_served_or_has_nothing_left_has_nothing_to_accept()
     {
         var phone = await host.NewPhoneAsync();
-        var subscriber = host.Client.Subscriber(phone.Subscriber);
+        var subscriber = host.Client.Operator.Subscriber(phone.Subscriber);
         Assert.Equal(InvalidReason.NotHeld, (await Assert.ThrowsAsync<InvalidException>(() => subscriber.AcceptLossAsync(CancellationToken.None))).Reason);
 
         await host.RollBackAsync([.. host.Cluster.Stores.Select(store =>
@@ -89,7 +89,7 @@ public sealed class AcceptedLossTests(GatewayHost host)
 
         Assert.Equal(InvalidReason.NotHeld, (await Assert.ThrowsAsync<InvalidException>(() => subscriber.AcceptLossAsync(CancellationToken.None))).Reason);
         Assert.Equal(503, (await phone.GetAsync(phone.Contacts)).Code);
-        var nobody = host.Client.Subscriber(SubscriberId.Parse("nobody-at-all"));
+        var nobody = host.Client.Operator.Subscriber(SubscriberId.Parse("nobody-at-all"));
         Assert.Equal(InvalidReason.UnknownSubscriber, (await Assert.ThrowsAsync<InvalidException>(() => nobody.AcceptLossAsync(CancellationToken.None))).Reason);
     }
 }

@@ -39,7 +39,7 @@ public sealed class AmnesiaGuardTests(GatewayHost host)
         foreach (var name in (string[])["b", "c", "d"])
             await phone.PutCardAsync($"{name}.vcf", Samples.Card(name));
         var token = (await phone.SyncAsync(phone.Contacts, "")).SyncToken;
-        var subscriber = host.Client.Subscriber(phone.Subscriber);
+        var subscriber = host.Client.Operator.Subscriber(phone.Subscriber);
 
         await host.RollBackAsync(before);
         var unaware = await subscriber.GetStandingAsync(CancellationToken.None);
@@ -58,8 +58,8 @@ public sealed class AmnesiaGuardTests(GatewayHost host)
         var phone = await host.NewPhoneAsync();
         await host.RollBackAsync(Without(blob => blob == $"heads/{phone.Subscriber}"));
 
-        var lost = await host.Client.Subscriber(phone.Subscriber).GetStandingAsync(CancellationToken.None);
-        var nobody = await host.Client.Subscriber(SubscriberId.Parse("nobody-at-all")).GetStandingAsync(CancellationToken.None);
+        var lost = await host.Client.Operator.Subscriber(phone.Subscriber).GetStandingAsync(CancellationToken.None);
+        var nobody = await host.Client.Operator.Subscriber(SubscriberId.Parse("nobody-at-all")).GetStandingAsync(CancellationToken.None);
 
         Assert.Equal((true, HeldReason.Lost, null), (lost.Exists, lost.Hold!.Reason, lost.Hold.MayBeMissing));
         Assert.Equal(new SubscriberStanding(false, null, null), nobody);

@@ -15,7 +15,7 @@ public sealed class ArchiveMoveTests(GatewayHost host)
     [Fact]
     public async Task What_is_moved_behind_the_export_is_in_it_nevertheless()
     {
-        var password = (await host.Client.Subscriber(Contracts.Identity.SubscriberId.Parse("mover"))
+        var password = (await host.Client.Operator.Subscriber(Contracts.Identity.SubscriberId.Parse("mover"))
             .ProvisionAsync(new Contracts.Identity.DeviceId("phone"), CancellationToken.None)).Credential!.Password;
         var phone = new Phone(host.Address, Contracts.Identity.SubscriberId.Parse("mover"), password);
         var longest = new byte[10 * 1024 * 1024];

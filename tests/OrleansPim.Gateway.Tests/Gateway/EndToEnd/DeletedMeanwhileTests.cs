@@ -34,7 +34,7 @@ public sealed class DeletedMeanwhileTests(GatewayHost host)
         var request = await slow.BeginAsync(line, type, body.Length);
         Assert.Equal(100, request.Status);
 
-        await host.Client.Subscriber(phone.Subscriber).DeleteAccountAsync(Stop);
+        await host.Client.Operator.Subscriber(phone.Subscriber).DeleteAccountAsync(Stop);
         await request.SendAsync(body);
 
         Assert.Equal(401, request.Status);
@@ -44,7 +44,7 @@ public sealed class DeletedMeanwhileTests(GatewayHost host)
     public async Task Library_refuses_what_it_reads_from_the_status_too()
     {
         var phone = await host.NewPhoneAsync();
-        var subscriber = host.Client.Subscriber(phone.Subscriber);
+        var subscriber = host.Client.Operator.Subscriber(phone.Subscriber);
         await subscriber.DeleteAccountAsync(Stop);
 
         Func<Task>[] reads =
@@ -52,7 +52,7 @@ public sealed class DeletedMeanwhileTests(GatewayHost host)
             () => subscriber.GetCollectionsAsync(Stop),
             () => subscriber.ReadItemAsync(CollectionId.Contacts, new ItemName("a.vcf"), Stop),
             () => subscriber.GetProfileAsync(Stop),
-            () => host.Client.Shares(phone.Subscriber).ListAsync(Stop),
+            () => host.Client.Operator.Shares(phone.Subscriber).ListAsync(Stop),
         ];
 
         foreach (var read in reads)

@@ -113,5 +113,6 @@ public sealed class EveryRequestTests(GatewayHost host)
     }
 
     private async Task<long> SequenceAsync(Phone phone) =>
-        (await host.Client.Subscriber(phone.Subscriber).GetInfoAsync(Contracts.Subscribers.ReadConsistency.Linearizable, CancellationToken.None)).Sequence;
+        (await host.Client.Operator.Subscriber(phone.Subscriber)
+            .GetInfoAsync(Contracts.Subscribers.ReadConsistency.Linearizable, CancellationToken.None)).Sequence;
 }

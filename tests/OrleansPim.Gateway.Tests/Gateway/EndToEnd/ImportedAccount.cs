@@ -17,7 +17,7 @@ internal sealed record ImportedAccount(Phone Phone, SubscriberClient Client)
     public static async Task<ImportedAccount> NewAsync(GatewayHost host)
     {
         var phone = await host.NewPhoneAsync();
-        return new ImportedAccount(phone, host.Client.Subscriber(phone.Subscriber));
+        return new ImportedAccount(phone, host.Client.Operator.Subscriber(phone.Subscriber));
     }
 
     public static byte[] Noise(int seed, int length)

@@ -101,7 +101,8 @@ public sealed class JsonAccountTests(GatewayHost host)
         var entry = (long)(await phone.BatchAsync(JsonSteps.PutCard("a"))).Ok()["sequence"]!;
 
         var before = await phone.GetAsync(phone.Api($"history/content?change={entry}-0&version=before"));
-        await using var after = await host.Client.Subscriber(phone.Subscriber).History.OpenVersionAsync(new ChangeId(entry, 0), ItemVersion.After, Stop);
+        await using var after = await host.Client.Operator.Subscriber(phone.Subscriber)
+            .History.OpenVersionAsync(new ChangeId(entry, 0), ItemVersion.After, Stop);
 
         Assert.True(first == before.Text);
         Assert.Equal(Samples.Card("a"), await new StreamReader(after!).ReadToEndAsync(Stop));
@@ -123,7 +124,7 @@ public sealed class JsonAccountTests(GatewayHost host)
 
         Assert.Contains("UID:long", (await ReadAsync($"{change["id"]}", "before")).Text, StringComparison.Ordinal);
         Assert.Equal(404, (await ReadAsync($"{owners + 1}-0", "after")).Code);
-        var history = await host.Client.Subscriber(other.Subscriber).Shares.OpenHistoryAsync(ShareId.Read(family.Id)!.Value, Stop);
+        var history = await host.Client.Operator.Subscriber(other.Subscriber).Shares.OpenHistoryAsync(ShareId.Read(family.Id)!.Value, Stop);
         Assert.Equal((long)span["first"]!, Assert.Single((await history.ReadAsync(new(), Stop)).Events).Span.First);
         Assert.Equal(400, (await other.PostJsonAsync("undo", new { requestId = Guid.NewGuid(), spans = (object[])[span, new { first = 1, last = 1 }] })).Code);
         (await other.PostJsonAsync("undo", new { requestId = Guid.NewGuid(), spans = (object[])[span] })).Ok();
@@ -140,7 +141,7 @@ public sealed class JsonAccountTests(GatewayHost host)
         await phone.SendAsync("PUT", phone.Photos + "a.jpg", new string('x', 20_000));
         using var whole = new MemoryStream();
         using var broken = new MemoryStream();
-        var library = host.Client.Subscriber(phone.Subscriber);
+        var library = host.Client.Operator.Subscriber(phone.Subscriber);
 
         await library.ExportAsync(whole, Stop);
         await Assert.ThrowsAsync<UnavailableException>(() => library.ObservedBy(new FailsAtPhotos()).ExportAsync(broken, Stop));

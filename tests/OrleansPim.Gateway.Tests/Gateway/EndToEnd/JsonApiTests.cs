@@ -239,7 +239,7 @@ public sealed class JsonApiTests(GatewayHost host)
 
         Assert.Equal(400, answer.Code);
         Assert.Equal(400, Json(answer)["status"]!.GetValue<int>());
-        Assert.Equal(4, (await host.Client.Subscriber(phone.Subscriber).GetCollectionsAsync(CancellationToken.None)).Count);
+        Assert.Equal(4, (await host.Client.Operator.Subscriber(phone.Subscriber).GetCollectionsAsync(CancellationToken.None)).Count);
     }
 
     [Fact]

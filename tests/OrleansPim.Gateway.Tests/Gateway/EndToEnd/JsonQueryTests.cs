@@ -201,7 +201,7 @@ public sealed class JsonQueryTests(GatewayHost host)
     public async Task An_expired_token_and_an_expired_position_get_the_same_rule()
     {
         var phone = await host.NewPhoneAsync();
-        var (library, club) = (host.Client.Subscriber(phone.Subscriber), new CollectionId(CollectionKind.Calendar, "club"));
+        var (library, club) = (host.Client.Operator.Subscriber(phone.Subscriber), new CollectionId(CollectionKind.Calendar, "club"));
         var (create, device) = (new CreateCollection { Collection = club }, new DeviceId("phone"));
         await library.ChangeAsync(device, [create], Stop);
         var token = Uri.EscapeDataString($"{(await phone.ReadJsonAsync("changes?kind=calendar&collection=club"))["next"]}");

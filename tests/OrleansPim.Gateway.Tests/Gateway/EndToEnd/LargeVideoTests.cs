@@ -29,7 +29,7 @@ public sealed class LargeVideoTests
         };
         await host.InitializeAsync();
         var phone = await host.NewPhoneAsync();
-        var subscriber = host.Client.Subscriber(phone.Subscriber);
+        var subscriber = host.Client.Operator.Subscriber(phone.Subscriber);
         var chunk = new byte[ContentReference.ChunkLength];
         new Random(1).NextBytes(chunk);
         var one = await subscriber.WriteContentAsync(new MemoryStream(chunk), Stop);
@@ -87,7 +87,7 @@ public sealed class LargeVideoTests
             Configure = services => services.Configure<GatewayOptions>(options => options.SubscriberQuota = 2 * ContentReference.LargestFile),
         };
         await host.InitializeAsync();
-        var subscriber = host.Client.Subscriber((await host.NewPhoneAsync()).Subscriber);
+        var subscriber = host.Client.Operator.Subscriber((await host.NewPhoneAsync()).Subscriber);
         var one = await subscriber.WriteContentAsync(new MemoryStream(new byte[ContentReference.ChunkLength]), Stop);
         var content = one with { Length = ContentReference.LargestFile, Chunks = [.. Enumerable.Repeat(one.Chunks[0], 4096)] };
         var put = new PutItem { Collection = CollectionId.Photos, Name = new ItemName("a.mov"), ContentType = "video/quicktime", Content = content };

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway;
@@ -186,7 +187,7 @@ public sealed class OverloadTests
         public Task Invoke(IIncomingGrainCallContext context)
         {
             if (context.InterfaceMethod.DeclaringType == typeof(ISubscriberGrain))
-                Calls.Enqueue((context.InterfaceMethod.Name, CallPurposes.Announced));
+                Calls.Enqueue((context.InterfaceMethod.Name, CallContext.Current.Purpose));
             return context.Invoke();
         }
     }

@@ -30,7 +30,7 @@ public sealed class PhotoRecordTests : IClassFixture<GatewayHost>
 
     private static RequestId NewId => new(Guid.NewGuid());
 
-    private SubscriberClient Ann => _host.Client.Subscriber(_phone.Subscriber);
+    private SubscriberClient Ann => _host.Client.Operator.Subscriber(_phone.Subscriber);
 
     [Fact]
     public async Task Date_comes_from_the_best_source_and_an_upload_date_survives_a_move()

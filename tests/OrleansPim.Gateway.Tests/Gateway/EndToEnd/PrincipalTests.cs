@@ -108,7 +108,7 @@ public sealed class PrincipalTests(GatewayHost host)
         var tablet = await host.NewDeviceAsync(phone, "tablet");
         Assert.Equal(207, (await tablet.PropfindAsync(tablet.Contacts, 0, "<getetag/>")).Code);
 
-        await host.Client.Subscriber(phone.Subscriber).RevokeDeviceAsync(new OrleansPim.Contracts.Identity.DeviceId("tablet"), CancellationToken.None);
+        await host.Client.Operator.Subscriber(phone.Subscriber).RevokeDeviceAsync(new OrleansPim.Contracts.Identity.DeviceId("tablet"), CancellationToken.None);
 
         Assert.Equal(401, (await tablet.PropfindAsync(tablet.Contacts, 0, "<getetag/>")).Code);
         Assert.Equal(401, (await tablet.PutCardAsync("a.vcf", Samples.Card("a"))).Code);

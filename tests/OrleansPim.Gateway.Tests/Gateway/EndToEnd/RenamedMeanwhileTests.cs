@@ -21,7 +21,7 @@ public sealed class RenamedMeanwhileTests(GatewayHost host)
     [Fact]
     public async Task What_is_renamed_behind_a_listing_is_in_it_nevertheless()
     {
-        var client = host.Client.Subscriber(SubscriberId.Parse(Id));
+        var client = host.Client.Operator.Subscriber(SubscriberId.Parse(Id));
         var password = (await client.ProvisionAsync(new DeviceId("phone"), CancellationToken.None)).Credential!.Password;
         var phone = new Phone(host.Address, client.Id, password);
         foreach (var numbers in Enumerable.Range(0, Contacts).Chunk(ChangeRequest.MaximumChanges))

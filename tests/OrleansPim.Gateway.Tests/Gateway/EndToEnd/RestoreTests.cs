@@ -255,7 +255,7 @@ public sealed class RestoreTests(GatewayHost host)
             Assert.Equal(201, (await phone.PutCardAsync($"{number}.vcf", Samples.Card($"{number}"))).Code);
     }
 
-    private Task<SubscriberInfo> InfoAsync(Phone phone) => host.Client.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None);
+    private Task<SubscriberInfo> InfoAsync(Phone phone) => host.Client.Operator.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None);
 
-    private Task<RestoreResult> RestoreAsync(Phone phone, RestoreRequest request) => host.Client.Subscriber(phone.Subscriber).RestoreAsync(request, CancellationToken.None);
+    private Task<RestoreResult> RestoreAsync(Phone phone, RestoreRequest request) => host.Client.Operator.Subscriber(phone.Subscriber).RestoreAsync(request, CancellationToken.None);
 }

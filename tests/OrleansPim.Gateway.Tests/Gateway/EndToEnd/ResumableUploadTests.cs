@@ -36,7 +36,7 @@ public sealed class ResumableUploadTests(ResumableUploadTests.Finalized fixture)
     public async Task Broken_request_keeps_what_arrived_and_the_upload_continues_after_a_restart()
     {
         var phone = await Host.NewPhoneAsync();
-        var (subscriber, token) = (Host.Client.Subscriber(phone.Subscriber), await TokenAsync(phone));
+        var (subscriber, token) = (Host.Client.Operator.Subscriber(phone.Subscriber), await TokenAsync(phone));
         Assert.Equal(0, await BeginAsync(phone, Video.Length));
         using (var client = new TcpClient())
         {
@@ -144,7 +144,7 @@ public sealed class ResumableUploadTests(ResumableUploadTests.Finalized fixture)
     [Theory, InlineData(true), InlineData(false)]
     public async Task Long_plain_put_counts_in_the_quota_while_it_runs_and_leaves_no_upload(bool isBroken)
     {
-        var subscriber = Host.Client.Subscriber((await Host.NewPhoneAsync()).Subscriber);
+        var subscriber = Host.Client.Operator.Subscriber((await Host.NewPhoneAsync()).Subscriber);
         var (pipe, chunk) = (new System.IO.Pipelines.Pipe(), new byte[MiB]);
         var put = subscriber.WriteItemAsync(new ItemWrite(Target.Folder, Target.Name, Id.Device), pipe.Reader.AsStream(), Stop);
         for (var count = 0; count < 33; count++)
@@ -166,7 +166,7 @@ public sealed class ResumableUploadTests(ResumableUploadTests.Finalized fixture)
         await second.InitializeAsync();
         var (phone, clock, pipe) = (await own.Host.NewPhoneAsync(), new TestClock(), new System.IO.Pipelines.Pipe());
         var policy = new CallPolicy(own.Host.Services.GetRequiredService<IOptions<PimClientOptions>>(), new SiloLosses(), clock);
-        var uploads = ActivatorUtilities.CreateInstance<PimClient>(own.Host.Services, policy).Subscriber(phone.Subscriber).Uploads;
+        var uploads = ActivatorUtilities.CreateInstance<PimClient>(own.Host.Services, policy).Operator.Subscriber(phone.Subscriber).Uploads;
         await BeginAsync(phone, Video.Length);
         var silent = uploads.AppendAsync(Id, new UploadPiece(), pipe.Reader.AsStream(), Stop);
         await pipe.Writer.WriteAsync(Video.AsMemory(0, MiB + 10), Stop);
@@ -186,7 +186,7 @@ public sealed class ResumableUploadTests(ResumableUploadTests.Finalized fixture)
     [Fact]
     public async Task Phone_that_tries_more_videos_in_turn_than_it_may_have_uploads_finishes_them_all()
     {
-        var uploads = Host.Client.Subscriber((await Host.NewPhoneAsync()).Subscriber).Uploads;
+        var uploads = Host.Client.Operator.Subscriber((await Host.NewPhoneAsync()).Subscriber).Uploads;
         var waiting = Enumerable.Range(0, UploadId.MaximumPerDevice + 4).Select(number => Id with { Key = $"{number}" }).ToList();
 
         // The connection breaks after half a file.
@@ -207,7 +207,7 @@ public sealed class ResumableUploadTests(ResumableUploadTests.Finalized fixture)
     [Fact]
     public async Task Late_last_step_of_an_earlier_version_does_not_finish_the_upload_of_the_changed_file()
     {
-        var subscriber = Host.Client.Subscriber((await Host.NewPhoneAsync()).Subscriber);
+        var subscriber = Host.Client.Operator.Subscriber((await Host.NewPhoneAsync()).Subscriber);
         await SendAsync("1", Video[..10]);
         var earlier = await subscriber.Uploads.ReadPhotoAsync(Id, Target, Stop);
         await SendAsync("2", Video[10..20]);
@@ -240,7 +240,7 @@ public sealed class ResumableUploadTests(ResumableUploadTests.Finalized fixture)
     {
         var phone = await Host.NewPhoneAsync();
         await BeginAsync(phone, Video.Length);
-        var device = (await Host.Client.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Bounded, Stop)).Devices[0];
+        var device = (await Host.Client.Operator.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Bounded, Stop)).Devices[0];
         var sender = new CallerCredential(phone.Subscriber, device.Id, device.Stamp);
         Host.Services.GetRequiredService<SiloCapacity>().Uploads.TryTake(sender, 2 * UploadAllowance.DeviceBytes, position: null, isPhoto: true);
         var chunks = CountChunks();
@@ -268,7 +268,7 @@ public sealed class ResumableUploadTests(ResumableUploadTests.Finalized fixture)
 
     private async Task<SubscriberUploads> NewUploadAsync()
     {
-        var uploads = Host.Client.Subscriber((await Host.NewPhoneAsync()).Subscriber).Uploads;
+        var uploads = Host.Client.Operator.Subscriber((await Host.NewPhoneAsync()).Subscriber).Uploads;
         await uploads.BeginAsync(new BeginUpload { Upload = Id }, Stop);
         return uploads;
     }

@@ -63,7 +63,7 @@ public sealed class RevokedRequestTests(RevokedRequestTests.CachingHost caching,
     public async Task Change_of_a_recipients_revoked_device_gets_401_and_commits_nothing(string change)
     {
         var family = await Family.NewAsync(caching.Host);
-        await caching.Host.Client.Subscriber(family.Other.Subscriber).RevokeDeviceAsync(Device, Stop);
+        await caching.Host.Client.Operator.Subscriber(family.Other.Subscriber).RevokeDeviceAsync(Device, Stop);
 
         await AssertRefusedAsync(family, RecipientChanges[change]);
     }
@@ -82,7 +82,7 @@ public sealed class RevokedRequestTests(RevokedRequestTests.CachingHost caching,
     public async Task Read_with_a_slow_body_is_answered_only_if_its_device_is_still_signed_in(bool isRevoked, int status)
     {
         var phone = await plain.NewPhoneAsync();
-        var subscriber = plain.Client.Subscriber(phone.Subscriber);
+        var subscriber = plain.Client.Operator.Subscriber(phone.Subscriber);
         using var body = new SlowBody("""<propfind xmlns="DAV:"><allprop/></propfind>""", () => isRevoked
             ? subscriber.RevokeDeviceAsync(Device, Stop)
             : subscriber.GetInfoAsync(ReadConsistency.Bounded, Stop));

@@ -68,5 +68,5 @@ public sealed class ScaleTests(GatewayHost host)
     }
 
     private async Task<long> SequenceAsync(Phone phone) =>
-        (await host.Client.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None)).Sequence;
+        (await host.Client.Operator.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None)).Sequence;
 }

@@ -254,6 +254,6 @@ public sealed class SetAsideTests(GatewayHost host)
     private async Task StoreAsync(Phone phone, CollectionId collection, string name, byte[] body, string component)
     {
         var put = new PutItem { Collection = collection, Name = new ItemName(name), Body = body, ContentType = "text/plain", Uid = "odd", Component = component };
-        Assert.Null((await host.Client.Subscriber(phone.Subscriber).ChangeAsync(new DeviceId("other"), [put], CancellationToken.None)).Refusal);
+        Assert.Null((await host.Client.Operator.Subscriber(phone.Subscriber).ChangeAsync(new DeviceId("other"), [put], CancellationToken.None)).Refusal);
     }
 }

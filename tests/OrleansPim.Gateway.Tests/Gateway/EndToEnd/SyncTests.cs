@@ -122,7 +122,7 @@ public sealed class SyncTests(GatewayHost host)
     {
         var phone = await host.NewPhoneAsync();
         await phone.PutCardAsync("a.vcf", Samples.Card("a"));
-        var info = await host.Client.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Bounded, CancellationToken.None);
+        var info = await host.Client.Operator.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Bounded, CancellationToken.None);
         var codec = new SyncTokenCodec(Options.Create(new GatewayOptions { SyncTokenKey = Convert.ToBase64String(Enumerable.Repeat((byte)7, 32).ToArray()) }));
 
         var answer = await phone.SyncAsync(phone.Contacts, codec.Write(phone.Subscriber, CollectionId.Contacts, new SyncToken(info.Epoch, info.Sequence)));

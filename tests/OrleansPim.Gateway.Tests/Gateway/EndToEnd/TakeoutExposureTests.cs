@@ -169,7 +169,7 @@ public sealed class TakeoutExposureTests(GatewayHost host)
 
     private async Task<List<string>> ListAsync(Phone phone, bool isHidden = false)
     {
-        var photos = await new ImportedAccount(phone, host.Client.Subscriber(phone.Subscriber)).ListAsync(CollectionKind.Photos);
+        var photos = await new ImportedAccount(phone, host.Client.Operator.Subscriber(phone.Subscriber)).ListAsync(CollectionKind.Photos);
         var selected = photos.Where(photo => PhotoRecord.Of(photo).IsHidden == isHidden);
         return [.. selected.Select(photo => $"{photo.Collection.Name}/{photo.Name.Value}").Order(StringComparer.Ordinal)];
     }

@@ -58,7 +58,8 @@ public sealed class TakeoutTests(GatewayHost host)
             await ListAsync(phone, year));
         var people = (await phone.BodiesAsync()).Select(card => ContactFields.Read(Encoding.UTF8.GetBytes(card))).OrderBy(person => person.Name).ToList();
         Assert.Equal([("Ben", "", null), ("Ida O'Brien", "Choir", Convert.ToBase64String(Lake))], people.Select(Describe));
-        var album = await host.Client.Subscriber(phone.Subscriber).GetItemAsync(new CollectionId(CollectionKind.Photos, "Lake"), new ItemName("1.jpg"), Stop);
+        var album = await host.Client.Operator.Subscriber(phone.Subscriber)
+            .GetItemAsync(new CollectionId(CollectionKind.Photos, "Lake"), new ItemName("1.jpg"), Stop);
         Assert.StartsWith("2019-06-08", PhotoRecord.Of(album!.Info).Date, StringComparison.Ordinal);
         (string Path, string Reason)[] skipped =
         [
@@ -79,7 +80,7 @@ public sealed class TakeoutTests(GatewayHost host)
         var answer = await phone.ImportAsync(Tasks);
 
         var tasks = new List<string>();
-        foreach (var list in (await host.Client.Subscriber(phone.Subscriber).GetCollectionsAsync(Stop)).Where(list => list.Components is ["VTODO"]))
+        foreach (var list in (await host.Client.Operator.Subscriber(phone.Subscriber).GetCollectionsAsync(Stop)).Where(list => list.Components is ["VTODO"]))
             tasks.AddRange(await phone.BodiesAsync("calendar", list.Id.Name));
         var (trip, passport, milk) = (LinesOf("Trip"), LinesOf("Passport"), LinesOf("Milk"));
         Assert.Subset(trip, new HashSet<string> { "SUMMARY:Trip\\; Rome", "DESCRIPTION:One\\nTwo", "DUE;VALUE=DATE:20300504", "STATUS:NEEDS-ACTION" });
@@ -105,7 +106,7 @@ public sealed class TakeoutTests(GatewayHost host)
         var (first, second) = (await phone.ImportAsync(File), await phone.ImportAsync(File));
 
         Assert.Equal(((3, 0, 0), (0, 3, 0)), (first.Tally(), second.Tally()));
-        var list = (await host.Client.Subscriber(phone.Subscriber).GetCollectionsAsync(Stop)).Single(one => NameOf(one) == "Home");
+        var list = (await host.Client.Operator.Subscriber(phone.Subscriber).GetCollectionsAsync(Stop)).Single(one => NameOf(one) == "Home");
         Assert.Single(await phone.BodiesAsync("calendar", list.Id.Name), task => task.Contains("RRULE:FREQ=WEEKLY", StringComparison.Ordinal));
         Assert.StartsWith("The task \"Rent\" no longer repeats", $"{Assert.Single(first["notes"]!.AsArray())}", StringComparison.Ordinal);
     }
@@ -127,7 +128,8 @@ public sealed class TakeoutTests(GatewayHost host)
         Assert.DoesNotContain("without a date", $"{second["notes"]}", StringComparison.Ordinal);
         foreach (var name in (string[])["a.jpg", "b.jpg"])
         {
-            var item = await host.Client.Subscriber(phone.Subscriber).GetItemAsync(new CollectionId(CollectionKind.Photos, "Lake"), new ItemName(name), Stop);
+            var item = await host.Client.Operator.Subscriber(phone.Subscriber)
+                .GetItemAsync(new CollectionId(CollectionKind.Photos, "Lake"), new ItemName(name), Stop);
             Assert.StartsWith("2019-06-08", PhotoRecord.Of(item!.Info).Date, StringComparison.Ordinal);
         }
 
@@ -162,7 +164,7 @@ public sealed class TakeoutTests(GatewayHost host)
     public async Task Calendar_is_found_by_its_name_or_after_renaming_and_files_of_single_events_create_none()
     {
         var phone = await host.NewPhoneAsync();
-        var subscriber = host.Client.Subscriber(phone.Subscriber);
+        var subscriber = host.Client.Operator.Subscriber(phone.Subscriber);
         await RenameAsync("calendar", "at café");
         await phone.ImportAsync(Zip([("a.ics", Calendar("Work", "w1"))]));
         await RenameAsync((await subscriber.GetCollectionsAsync(Stop)).Single(one => one.Properties.Values.Contains("Work")).Id.Name, "Office");
@@ -300,7 +302,7 @@ public sealed class TakeoutTests(GatewayHost host)
 
     /// <summary>The collections that have items, ordered by name, except for one that comes last.</summary>
     private async Task<IEnumerable<string>> ListAsync(Phone phone, string? last = null) =>
-        (await host.Client.Subscriber(phone.Subscriber).GetCollectionsAsync(Stop)).Where(collection => collection.ItemCount > 0)
+        (await host.Client.Operator.Subscriber(phone.Subscriber).GetCollectionsAsync(Stop)).Where(collection => collection.ItemCount > 0)
             .OrderBy(collection => collection.Id.Name == last).ThenBy(NameOf, StringComparer.Ordinal).Select(one => $"{NameOf(one)}: {one.ItemCount}");
 
     private static string NameOf(CollectionInfo collection) => collection.Properties.GetValueOrDefault("{DAV:}displayname", collection.Id.Name);

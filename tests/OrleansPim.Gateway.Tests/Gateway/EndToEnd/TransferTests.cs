@@ -87,7 +87,8 @@ public sealed class TransferTests(GatewayHost host)
         var moved = await phone.SendAsync("MOVE", phone.Photos + "a/", (string?)null, ("Destination", phone.Photos + "b/"));
 
         Assert.Equal(201, moved.Code);
-        Assert.Empty((await host.Client.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None)).MassDeletions);
+        Assert.Empty((await host.Client.Operator.Subscriber(phone.Subscriber)
+            .GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None)).MassDeletions);
     }
 
     [Fact]

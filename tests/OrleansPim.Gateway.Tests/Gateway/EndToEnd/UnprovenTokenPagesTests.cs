@@ -22,7 +22,7 @@ public sealed class UnprovenTokenPagesTests
         await using var host = new GatewayHost();
         await host.InitializeAsync();
         var phone = await host.NewPhoneAsync();
-        var subscriber = host.Client.Subscriber(phone.Subscriber);
+        var subscriber = host.Client.Operator.Subscriber(phone.Subscriber);
         foreach (var numbers in Enumerable.Range(0, SyncRequest.MaximumLimit + 100).Chunk(50))
             Assert.True((await subscriber.ChangeAsync(new DeviceId("other"), [.. numbers.Select(NewPhoto)], Stop)).IsCommitted);
         await DeleteAsync(0);

@@ -249,7 +249,8 @@ public sealed class OutsideCalendarTests(GatewayHost host) : IAsyncLifetime
         await packed.WriteAsync(Encoding.ASCII.GetBytes(new string('a', 11 * 1024 * 1024)));
     }
 
-    private Task<SubscriberInfo> InfoAsync() => host.Client.Subscriber(_phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None);
+    private Task<SubscriberInfo> InfoAsync() =>
+        host.Client.Operator.Subscriber(_phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None);
 
     private async Task<string> AddAsync()
     {

@@ -42,7 +42,7 @@ public sealed class SecretLinkTests(GatewayHost host)
     public async Task Calendar_without_a_name_is_named_after_its_owner_in_the_owners_language(string show, string? name)
     {
         var (phone, link) = await NewLinkAsync(show);
-        await host.Client.Subscriber(phone.Subscriber).SetProfileAsync(
+        await host.Client.Operator.Subscriber(phone.Subscriber).SetProfileAsync(
             new(Guid.NewGuid()), new("phone"), new() { Name = "Nora", Language = "de" }, TestContext.Current.CancellationToken);
 
         Assert.Contains($"X-WR-CALNAME:Kalender von {name ?? phone.Subscriber.Value}", (await phone.With(null).GetAsync(link)).Text.Split("\r\n"));
@@ -152,7 +152,7 @@ public sealed class SecretLinkTests(GatewayHost host)
     public async Task No_restore_and_no_return_of_the_account_brings_a_link_back()
     {
         var (phone, ended) = await NewLinkAsync();
-        var subscriber = host.Client.Subscriber(phone.Subscriber);
+        var subscriber = host.Client.Operator.Subscriber(phone.Subscriber);
         using var browser = await host.SignInAsync(phone);
         var other = await browser.MakeLinkAsync(comment: "Coach");
         var before = await subscriber.GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None);
@@ -180,7 +180,7 @@ public sealed class SecretLinkTests(GatewayHost host)
         Assert.Equal(503, (await phone.SyncAsync(phone.Calendar, token)).Code);
 
         var held = await phone.With(null).GetAsync(link);
-        await host.Client.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None);
+        await host.Client.Operator.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None);
 
         Assert.Equal((503, true, false), (held.Code, held.Headers.ContainsKey("Retry-After"), held.Text.Contains("VCALENDAR", StringComparison.Ordinal)));
         Assert.Equal(404, (await phone.With(null).GetAsync(link)).Code);
@@ -205,7 +205,7 @@ public sealed class SecretLinkTests(GatewayHost host)
     public async Task Link_does_not_show_what_comes_back_from_a_former_calendar_of_the_same_name()
     {
         var phone = await host.NewPhoneAsync();
-        var (subscriber, work) = (host.Client.Subscriber(phone.Subscriber), $"{phone.Home()}work/");
+        var (subscriber, work) = (host.Client.Operator.Subscriber(phone.Subscriber), $"{phone.Home()}work/");
         await phone.SendAsync("MKCALENDAR", work);
         await phone.PutEventAsync($"{work}secret.ics", Samples.Event("secret"));
         var before = await subscriber.GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None);
@@ -257,7 +257,7 @@ public sealed class SecretLinkTests(GatewayHost host)
         await finder.MakeLinkAsync(comment: "Harmless");
         Assert.DoesNotContain("Harmless", (await owner.GetAsync("/devices")).Text, StringComparison.Ordinal);
 
-        await host.Client.Subscriber(phone.Subscriber).RevokeDeviceAsync(new DeviceId("tablet"), CancellationToken.None);
+        await host.Client.Operator.Subscriber(phone.Subscriber).RevokeDeviceAsync(new DeviceId("tablet"), CancellationToken.None);
 
         Assert.Contains("“Harmless” was created with tablet", (await owner.GetAsync("/devices")).Text, StringComparison.Ordinal);
         Assert.Contains("That device is now signed out", (await owner.GetAsync("/feeds")).Text, StringComparison.Ordinal);

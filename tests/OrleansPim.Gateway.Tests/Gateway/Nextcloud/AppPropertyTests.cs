@@ -67,7 +67,7 @@ public sealed class AppPropertyTests(NextcloudHost fixture) : IClassFixture<Next
     public async Task Photo_of_an_earlier_version_gets_its_size_from_the_file_and_its_modification_time_as_creation_time()
     {
         var app = await NewAppAsync();
-        var account = Host.Client.Subscriber(app.Subscriber);
+        var account = Host.Client.Operator.Subscriber(app.Subscriber);
         var content = await account.WriteContentAsync(new MemoryStream([.. Jpeg, .. new byte[30_000]]), Stop);
         var put = new PutItem
         {
@@ -125,7 +125,7 @@ public sealed class AppPropertyTests(NextcloudHost fixture) : IClassFixture<Next
     public async Task App_and_account_have_one_favourite(string removal)
     {
         var app = await NewAppAsync();
-        var (account, href) = (Host.Client.Subscriber(app.Subscriber), app.Files() + "a.jpg");
+        var (account, href) = (Host.Client.Operator.Subscriber(app.Subscriber), app.Files() + "a.jpg");
         await PutAsync(app, "a.jpg", Jpeg);
 
         await PatchAsync("<set><prop><favorite xmlns='http://owncloud.org/ns'>1</favorite></prop></set>");
@@ -168,7 +168,7 @@ public sealed class AppPropertyTests(NextcloudHost fixture) : IClassFixture<Next
         await PutAsync(source, "IMG.jpg", Pictures.WithExif(Jpeg, Pictures.Exif(taken: "2015:01:01 10:00:00")), ("X-OC-Ctime", "1420106400"));
         await PutAsync(target, "IMG.jpg", Pictures.WithExif(Jpeg, Pictures.Exif(taken: "2026:01:01 10:00:00")));
         using var export = new MemoryStream();
-        await Host.Client.Subscriber(source.Subscriber).ExportAsync(export, Stop);
+        await Host.Client.Operator.Subscriber(source.Subscriber).ExportAsync(export, Stop);
 
         for (var round = 0; round < 2; round++)
         {

@@ -42,7 +42,7 @@ public sealed class DailyFolderTests(NextcloudHost fixture) : IClassFixture<Next
         await Host.UnloadAsync(phone.Subscriber);
         Assert.Equal(rootTag, await ReadTagAsync(phone, phone.Files()));
         await Host.UnloadAsync(phone.Subscriber);
-        Assert.Equal(4 + 1 + 20 + 240 + 7_305, (await Host.Client.Subscriber(phone.Subscriber).GetCollectionsAsync(Stop)).Count);
+        Assert.Equal(4 + 1 + 20 + 240 + 7_305, (await Host.Client.Operator.Subscriber(phone.Subscriber).GetCollectionsAsync(Stop)).Count);
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class DailyFolderTests(NextcloudHost fixture) : IClassFixture<Next
         Assert.Equal(tag, await ReadTagAsync(phone, phone.Files() + "Camera/"));
         Assert.Equal(204, (await phone.SendAsync("DELETE", phone.Files() + "Camera/")).Code);
 
-        var left = await Host.Client.Subscriber(phone.Subscriber).GetCollectionsAsync(Stop);
+        var left = await Host.Client.Operator.Subscriber(phone.Subscriber).GetCollectionsAsync(Stop);
         Assert.Equal(["", "Camera 2", "Camera 2/inner", "Camera0"], left.Where(one => one.Id.Kind == CollectionKind.Photos).Select(one => one.Id.Name));
     }
 
@@ -109,7 +109,7 @@ public sealed class DailyFolderTests(NextcloudHost fixture) : IClassFixture<Next
             select new DateOnly(2007, 1, 1).AddDays(number).ToString(format, CultureInfo.InvariantCulture);
         var creations = paths.Distinct().Select(path => new CreateCollection { Collection = CollectionId.Photos with { Name = path } });
         foreach (var batch in creations.Chunk(ChangeRequest.MaximumChanges))
-            Assert.Null((await Host.Client.Subscriber(phone.Subscriber).ChangeAsync(DeviceId.Administration, batch, Stop)).Refusal);
+            Assert.Null((await Host.Client.Operator.Subscriber(phone.Subscriber).ChangeAsync(DeviceId.Administration, batch, Stop)).Refusal);
         return phone;
     }
 }

@@ -208,7 +208,7 @@ public sealed class PhoneAppTests(NextcloudHost fixture) : IClassFixture<Nextclo
 
         await SendAsync(app, "DELETE", "/ocs/v2.php/core/apppassword");
 
-        Assert.Equal(10, (await Host.Client.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop)).UploadBytes);
+        Assert.Equal(10, (await Host.Client.Operator.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop)).UploadBytes);
     }
 
     [Theory]
@@ -374,7 +374,7 @@ public sealed class PhoneAppTests(NextcloudHost fixture) : IClassFixture<Nextclo
     // The connection stays open until the gateway has read some bytes, because the web server drops those that are unread at its end.
     private async Task BreakAsync(Phone app, string path, byte[] chunk, int sent)
     {
-        var (subscriber, name) = (Host.Client.Subscriber(app.Subscriber), path.Split('/')[^1]);
+        var (subscriber, name) = (Host.Client.Operator.Subscriber(app.Subscriber), path.Split('/')[^1]);
         var device = (await subscriber.Access.GetAsync(Stop)).Devices.Single(one => one.Scope != DeviceScope.Everything).Id;
         using (var line = await BeginPutAsync(app, path, chunk.Length))
         {

@@ -83,7 +83,7 @@ public sealed class RealProgramTests(NextcloudHost fixture) : IClassFixture<Next
         Assert.Equal(503, (await phone.SyncAsync(phone.Photos, token)).Code);
         await RunSyncAsync(app, "one");
         Assert.Equal(files, Read("one"));
-        var account = Host.Client.Subscriber(phone.Subscriber);
+        var account = Host.Client.Operator.Subscriber(phone.Subscriber);
         await account.AcceptLossAsync(CancellationToken.None);
         await RunSyncAsync(app, "one");
         Assert.Equal(files, Read("one"));
@@ -124,7 +124,7 @@ public sealed class RealProgramTests(NextcloudHost fixture) : IClassFixture<Next
         Write("one", ("scan.png", 200));
 
         await SyncAsync(app, "one", "one");
-        var account = Host.Client.Subscriber(app.Subscriber);
+        var account = Host.Client.Operator.Subscriber(app.Subscriber);
         var before = await account.GetCollectionsAsync(CancellationToken.None);
         await SyncAsync(app, "one", "two");
         var after = await account.GetCollectionsAsync(CancellationToken.None);
@@ -155,7 +155,7 @@ public sealed class RealProgramTests(NextcloudHost fixture) : IClassFixture<Next
 
         await BisyncAsync();
         await BisyncAsync();
-        var account = Host.Client.Subscriber(app.Subscriber);
+        var account = Host.Client.Operator.Subscriber(app.Subscriber);
         var before = await account.GetCollectionsAsync(CancellationToken.None);
         await BisyncAsync();
         var after = await account.GetCollectionsAsync(CancellationToken.None);

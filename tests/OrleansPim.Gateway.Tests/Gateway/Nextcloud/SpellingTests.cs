@@ -79,7 +79,7 @@ public sealed class SpellingTests(NextcloudHost fixture) : IClassFixture<Nextclo
         var target = await Host.NewPhoneAsync();
         Host.Cluster.Regions.Format = FormatLevel.Newest;
         using var export = new MemoryStream();
-        await Host.Client.Subscriber(app.Subscriber).ExportAsync(export, Stop);
+        await Host.Client.Operator.Subscriber(app.Subscriber).ExportAsync(export, Stop);
         var archive = new ByteArrayContent(export.ToArray());
         (await target.SendAsync("POST", $"/api/v1/subscribers/{target.Segment}/import", archive, ("Content-Type", "application/zip"))).EnsureSuccess();
 
@@ -143,7 +143,7 @@ public sealed class SpellingTests(NextcloudHost fixture) : IClassFixture<Nextclo
         await SendAsync(app, "PUT", Composed, "one");
         var deletion = new DeleteItem { Collection = CollectionId.Photos, Name = new ItemName(Decomposed) };
         var request = new ChangeRequest { RequestId = new RequestIdSource().Next(), Device = DeviceId.Administration, Changes = [deletion] };
-        var account = Host.Client.Subscriber(app.Subscriber);
+        var account = Host.Client.Operator.Subscriber(app.Subscriber);
 
         var first = await account.ChangeAsync(request, Stop);
         var again = await account.ChangeAsync(request with { IsRepeated = true }, Stop);

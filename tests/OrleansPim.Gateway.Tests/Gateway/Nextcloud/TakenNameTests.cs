@@ -30,7 +30,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
     public async Task Both_photos_are_kept_and_the_first_keeps_its_record(DeviceScope scope, bool isChunked)
     {
         var app = await NewAppAsync(scope);
-        var account = Host.Client.Subscriber(app.Subscriber);
+        var account = Host.Client.Operator.Subscriber(app.Subscriber);
         await PutAsync(app, Old);
         var place = new PhotoPlace(CollectionId.Photos, new ItemName(Name));
         await account.Photos.EditAsync(new RequestIdSource().Next(), DeviceId.Administration, [place], new PhotoEdit { Caption = "Lake" }, Stop);
@@ -48,7 +48,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
     public async Task Picture_that_displaces_a_hidden_one_is_hidden_unless_their_capture_times_differ(DeviceScope scope, bool areDated)
     {
         var app = await NewAppAsync(scope);
-        var account = Host.Client.Subscriber(app.Subscriber);
+        var account = Host.Client.Operator.Subscriber(app.Subscriber);
         await PutAsync(app, areDated ? Old : NextcloudHost.Bytes(20_000));
         var place = new PhotoPlace(CollectionId.Photos, new ItemName(Name));
         await account.Photos.EditAsync(new RequestIdSource().Next(), DeviceId.Administration, [place], new PhotoEdit { IsHidden = true }, Stop);
@@ -63,7 +63,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
     public async Task Copy_of_a_visible_photo_is_not_hidden_by_the_name_that_it_takes()
     {
         var app = await NewAppAsync(DeviceScope.AddPhotos);
-        var (account, visible) = (Host.Client.Subscriber(app.Subscriber), NextcloudHost.Bytes(30_000));
+        var (account, visible) = (Host.Client.Operator.Subscriber(app.Subscriber), NextcloudHost.Bytes(30_000));
         (await app.SendAsync("PUT", app.Photos + "other.jpg", new ByteArrayContent(visible))).EnsureSuccess();
         await PutAsync(app, NextcloudHost.Bytes(20_000));
         var place = new PhotoPlace(CollectionId.Photos, new ItemName(Name));
@@ -82,7 +82,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
         await PutAsync(app, Old);
         var undo = await DisplaceAsync(app);
 
-        await Host.Client.Subscriber(app.Subscriber).History.UndoAsync(undo, Stop);
+        await Host.Client.Operator.Subscriber(app.Subscriber).History.UndoAsync(undo, Stop);
 
         await AssertFilesAsync(app, (Name, Old));
     }
@@ -102,7 +102,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
         };
         (await later).EnsureSuccess();
 
-        await Host.Client.Subscriber(app.Subscriber).History.UndoAsync(undo, Stop);
+        await Host.Client.Operator.Subscriber(app.Subscriber).History.UndoAsync(undo, Stop);
 
         Assert.Equal(Old, (await app.GetAsync(app.Files() + Uri.EscapeDataString(Second))).Body);
     }
@@ -115,7 +115,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
 
         Assert.Equal(403, (await SendInChunksAsync(app, Photo("2019:05:01 10:00:00", 25_000))).Code);
 
-        Assert.Equal(0, (await Host.Client.Subscriber(app.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop)).UploadBytes);
+        Assert.Equal(0, (await Host.Client.Operator.Subscriber(app.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop)).UploadBytes);
     }
 
     [Theory, InlineData(DeviceScope.EditPhotos, 204), InlineData(DeviceScope.AddPhotos, 403)]
@@ -210,7 +210,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
     public async Task Deleted_live_photo_returns_as_a_pair_beside_the_photo_that_has_its_name(string way)
     {
         var app = await NewAppAsync(DeviceScope.EditPhotos);
-        var (account, video) = (Host.Client.Subscriber(app.Subscriber), Video("2019-05-01T10:00:00+0000"));
+        var (account, video) = (Host.Client.Operator.Subscriber(app.Subscriber), Video("2019-05-01T10:00:00+0000"));
         await PutPairAsync(app, Old, video, isVideoFirst: false);
         var before = (await account.GetInfoAsync(ReadConsistency.Linearizable, Stop)).Sequence;
         using var export = new MemoryStream();
@@ -242,7 +242,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
     public async Task Wipe_is_offered_for_undo_until_its_photos_are_back_although_all_their_names_are_in_use()
     {
         var app = await NewAppAsync(DeviceScope.EditPhotos);
-        var account = Host.Client.Subscriber(app.Subscriber);
+        var account = Host.Client.Operator.Subscriber(app.Subscriber);
         foreach (var (method, phone) in ((string, int)[])[("PUT", 1), ("DELETE", 1), ("PUT", 2)])
         {
             for (byte number = 0; number < 25; number++)
@@ -285,7 +285,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
         var app = await NewAppAsync(DeviceScope.EditPhotos);
         var restored = await DeleteAndRestoreAsync(app);
 
-        await Host.Client.Subscriber(app.Subscriber).UndoAsync(restored, Stop);
+        await Host.Client.Operator.Subscriber(app.Subscriber).UndoAsync(restored, Stop);
         await AssertDeletionAsync(app, restored.Before, isBack: false);
         await PutAsync(app, New);
 
@@ -296,7 +296,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
     public async Task Undo_of_a_restore_names_the_renamed_photo_that_it_leaves(bool isOfOperator)
     {
         var app = await NewAppAsync(DeviceScope.EditPhotos);
-        var account = Host.Client.Subscriber(app.Subscriber);
+        var account = Host.Client.Operator.Subscriber(app.Subscriber);
         (await app.SendAsync("PUT", app.Files() + "copy.jpg", new ByteArrayContent(Old))).EnsureSuccess();
         var restored = await DeleteAndRestoreAsync(app);
         (await RenameAsync(app)).EnsureSuccess();
@@ -319,7 +319,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
     public async Task Restore_gives_an_overwritten_photo_its_name_back_and_its_undo_removes_only_that_photo()
     {
         var app = await NewAppAsync(DeviceScope.EditPhotos);
-        var (account, encrypted) = (Host.Client.Subscriber(app.Subscriber), NextcloudHost.Bytes(20_000));
+        var (account, encrypted) = (Host.Client.Operator.Subscriber(app.Subscriber), NextcloudHost.Bytes(20_000));
         var tag = (await PutAsync(app, Old)).Headers["ETag"];
         var before = (await account.GetInfoAsync(ReadConsistency.Linearizable, Stop)).Sequence;
         await PutAsync(app, encrypted, ("If-Match", tag));
@@ -335,7 +335,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
     public async Task Undo_of_entries_keeps_the_photo_that_they_displaced_and_names_what_it_leaves_out()
     {
         var app = await NewAppAsync(DeviceScope.EditPhotos);
-        var (account, third) = (Host.Client.Subscriber(app.Subscriber), Photo("2026:09:09 09:00:00", 100));
+        var (account, third) = (Host.Client.Operator.Subscriber(app.Subscriber), Photo("2026:09:09 09:00:00", 100));
         await PutAsync(app, Old);
         var entry = (await DisplaceAsync(app)).Spans[0].Last;
         await PutAsync(app, third);
@@ -353,7 +353,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
         var source = await NewAppAsync(DeviceScope.AddPhotos);
         await PutAsync(source, first);
         using var export = new MemoryStream();
-        await Host.Client.Subscriber(source.Subscriber).ExportAsync(export, Stop);
+        await Host.Client.Operator.Subscriber(source.Subscriber).ExportAsync(export, Stop);
         var app = await NewAppAsync(DeviceScope.AddPhotos);
         await PutAsync(app, second);
 
@@ -391,7 +391,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
         }
 
         await AssertFilesAsync(app, (Second, Old), ("IMG_0001 (3).JPG", New), (Name, New));
-        Assert.Empty((await Host.Client.Subscriber(app.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop)).MassDeletions);
+        Assert.Empty((await Host.Client.Operator.Subscriber(app.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop)).MassDeletions);
     }
 
     [Fact]
@@ -464,14 +464,14 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
     private async Task<UndoRequest> DisplaceAsync(Phone app)
     {
         await PutAsync(app, New);
-        var history = await Host.Client.Subscriber(app.Subscriber).History.ReadAsync(new(), Stop);
+        var history = await Host.Client.Operator.Subscriber(app.Subscriber).History.ReadAsync(new(), Stop);
         var newest = history.Events[0].Span;
         return new UndoRequest { Order = new RequestIdSource().Next(), By = DeviceId.Administration, Spans = [newest with { First = newest.Last }] };
     }
 
     private async Task<RestoreResult> DeleteAndRestoreAsync(Phone app)
     {
-        var account = Host.Client.Subscriber(app.Subscriber);
+        var account = Host.Client.Operator.Subscriber(app.Subscriber);
         (await PutAsync(app, Old)).EnsureSuccess();
         var before = (await account.GetInfoAsync(ReadConsistency.Linearizable, Stop)).Sequence;
         (await app.SendAsync("DELETE", app.Files() + Name)).EnsureSuccess();
@@ -481,7 +481,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
     // Checks the one deletion up to an entry, in the list and in its details.
     private async Task AssertDeletionAsync(Phone app, long last, bool isBack)
     {
-        var history = Host.Client.Subscriber(app.Subscriber).History;
+        var history = Host.Client.Operator.Subscriber(app.Subscriber).History;
         var page = await history.ReadAsync(new HistoryRequest { OnlyRemovals = true }, Stop);
         var deletion = page.Events.Single(one => one.Span.Last <= last);
         var details = await history.GetDetailsAsync(new DetailsRequest(deletion.Span, default, OnlyRemovals: true), Stop);
@@ -490,7 +490,7 @@ public sealed class TakenNameTests(NextcloudHost fixture) : IClassFixture<Nextcl
 
     private async Task AssertFilesAsync(Phone app, params (string Name, byte[] Body)[] files)
     {
-        var items = await Host.Client.Subscriber(app.Subscriber).ListItemsAsync(CollectionId.Photos, Stop).ToListAsync(Stop);
+        var items = await Host.Client.Operator.Subscriber(app.Subscriber).ListItemsAsync(CollectionId.Photos, Stop).ToListAsync(Stop);
         Assert.Equal(files.Select(file => file.Name), items.Select(item => item.Info.Name.Value));
         foreach (var (name, body) in files)
             Assert.Equal(body, (await app.GetAsync(app.Files() + Uri.EscapeDataString(name))).Body);

@@ -63,6 +63,6 @@ public sealed class JourneyTests(SchedulingHost world)
     {
         "DAV" => new DavFrontEnd(person),
         "JSON" => new JsonFrontEnd(person.Phone),
-        _ => new LibraryFrontEnd(world.Host.Client.Subscriber(person.Id)),
+        _ => new LibraryFrontEnd(world.Host.Client.Operator.Subscriber(person.Id)),
     };
 }

@@ -36,7 +36,7 @@ public sealed class EventStreamTests(PushHost host) : IDisposable
 
         await phone.PutCardAsync("a.vcf", Samples.Card("a"));
         Assert.Equal(Contacts, await NextAsync(events));
-        await host.Gateway.Client.Subscriber(phone.Subscriber).RevokeDeviceAsync(new DeviceId("laptop"), Stop);
+        await host.Gateway.Client.Operator.Subscriber(phone.Subscriber).RevokeDeviceAsync(new DeviceId("laptop"), Stop);
         await phone.PutCardAsync("b.vcf", Samples.Card("b"));
 
         Assert.Equal("signed-out {}", await NextAsync(events));
@@ -50,7 +50,7 @@ public sealed class EventStreamTests(PushHost host) : IDisposable
         var phone = await host.Gateway.NewPhoneAsync();
         foreach (var path in (string[])["a", "a/b", "c", "d"])
             (await phone.SendAsync("MKCOL", $"{phone.Photos}{path}/")).EnsureSuccess();
-        var subscriber = host.Gateway.Client.Subscriber(phone.Subscriber);
+        var subscriber = host.Gateway.Client.Operator.Subscriber(phone.Subscriber);
         var events = await OpenAsync(phone);
         Assert.Equal(Ready, await NextAsync(events));
         host.Gateway.TakeLongestListOf(phone.Subscriber);
@@ -94,7 +94,7 @@ public sealed class EventStreamTests(PushHost host) : IDisposable
         var events = await OpenAsync(phone);
         Assert.Equal(Ready, await NextAsync(events));
 
-        await host.Gateway.Client.Subscriber(phone.Subscriber).DeleteAccountAsync(Stop);
+        await host.Gateway.Client.Operator.Subscriber(phone.Subscriber).DeleteAccountAsync(Stop);
 
         Assert.Equal("signed-out {}", await NextAsync(events));
     }

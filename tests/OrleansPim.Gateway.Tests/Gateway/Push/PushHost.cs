@@ -59,9 +59,9 @@ public sealed class PushHost : IAsyncLifetime
     public async Task<string> ShareAsync(Phone owner, Phone holder)
     {
         var (client, device, stop) = (Gateway.Client, new DeviceId("phone"), TestContext.Current.CancellationToken);
-        await client.Shares(owner.Subscriber).GiveAsync(NewRequest(), device, new GiveShare(CollectionId.Calendar, holder.Subscriber, ShareAccess.ReadWrite), stop);
-        var link = (await client.Subscriber(holder.Subscriber).GetInfoAsync(ReadConsistency.Bounded, stop)).Shares!.Links.Single();
-        Assert.True(await client.Shares(holder.Subscriber).AnswerAsync(NewRequest(), device, link.Id, ShareState.Accepted, stop));
+        await client.Operator.Shares(owner.Subscriber).GiveAsync(NewRequest(), device, new GiveShare(CollectionId.Calendar, holder.Subscriber, ShareAccess.ReadWrite), stop);
+        var link = (await client.Operator.Subscriber(holder.Subscriber).GetInfoAsync(ReadConsistency.Bounded, stop)).Shares!.Links.Single();
+        Assert.True(await client.Operator.Shares(holder.Subscriber).AnswerAsync(NewRequest(), device, link.Id, ShareState.Accepted, stop));
         return $"/dav/calendars/{holder.Segment}/{link.Address.Name}/";
     }
 

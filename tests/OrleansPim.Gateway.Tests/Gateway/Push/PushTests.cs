@@ -143,7 +143,7 @@ public sealed class PushTests(PushHost host) : IAsyncDisposable
     public async Task Change_in_a_browser_its_undo_and_a_restore_are_told_even_to_the_phone_whose_password_it_was()
     {
         var (phone, _) = await ListeningAsync();
-        var subscriber = host.Gateway.Client.Subscriber(phone.Subscriber);
+        var subscriber = host.Gateway.Client.Operator.Subscriber(phone.Subscriber);
         await PutAsync(phone, phone.Calendar);
         var before = (await subscriber.GetInfoAsync(ReadConsistency.Bounded, Stop)).Sequence;
         var device = new DeviceId("phone");
@@ -160,7 +160,7 @@ public sealed class PushTests(PushHost host) : IAsyncDisposable
     public async Task Registration_ends_with_its_device_and_neither_its_return_nor_a_restore_brings_it_back()
     {
         var (phone, laptop) = await ListeningAsync();
-        var subscriber = host.Gateway.Client.Subscriber(phone.Subscriber);
+        var subscriber = host.Gateway.Client.Operator.Subscriber(phone.Subscriber);
         var before = (await subscriber.GetInfoAsync(ReadConsistency.Bounded, Stop)).Sequence;
 
         await subscriber.RevokeDeviceAsync(new DeviceId("phone"), Stop);
@@ -191,7 +191,7 @@ public sealed class PushTests(PushHost host) : IAsyncDisposable
         Assert.NotEqual(await TopicAsync(owner, owner.Calendar), topic);
         await PutAsync(holder, link);
         Assert.Equal(["/phone", "/tablet"], await PathsAsync());
-        await host.Gateway.Client.Shares(owner.Subscriber).EndAsync(PushHost.NewRequest(), new DeviceId("phone"), new EndShare(CollectionId.Calendar, holder.Subscriber), Stop);
+        await host.Gateway.Client.Operator.Shares(owner.Subscriber).EndAsync(PushHost.NewRequest(), new DeviceId("phone"), new EndShare(CollectionId.Calendar, holder.Subscriber), Stop);
         Assert.Equal(["/holder", "/tablet"], await PathsAsync());
         await PutAsync(owner, owner.Calendar);
         Assert.Empty(await PathsAsync());

@@ -165,7 +165,7 @@ public sealed class ResyncTests(GatewayHost host)
     [Fact]
     public async Task Event_stream_reports_every_collection()
     {
-        var subscriber = host.Client.Subscriber((await host.NewPhoneAsync()).Subscriber);
+        var subscriber = host.Client.Operator.Subscriber((await host.NewPhoneAsync()).Subscriber);
         var grain = host.Services.GetRequiredService<IGrainFactory>().GetGrain<ISubscriberGrain>(subscriber.Id.Value);
         var before = await grain.WaitForChangeAsync(new DeviceId("phone"), -1, 0, Stop);
 
@@ -185,5 +185,5 @@ public sealed class ResyncTests(GatewayHost host)
         }
     }
 
-    private Task<long> ResyncAsync(Phone phone, ResyncTags tags) => host.Client.Subscriber(phone.Subscriber).Access.ResyncDevicesAsync(tags, Stop);
+    private Task<long> ResyncAsync(Phone phone, ResyncTags tags) => host.Client.Operator.Subscriber(phone.Subscriber).Access.ResyncDevicesAsync(tags, Stop);
 }

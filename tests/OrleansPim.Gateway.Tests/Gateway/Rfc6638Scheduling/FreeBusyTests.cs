@@ -127,7 +127,7 @@ public sealed class FreeBusyTests(SchedulingHost world)
             Uid = "odd",
             Component = "VEVENT",
         };
-        await world.Host.Client.Subscriber(ann.Id).ChangeAsync(new DeviceId("phone"), [put], TestContext.Current.CancellationToken);
+        await world.Host.Client.Operator.Subscriber(ann.Id).ChangeAsync(new DeviceId("phone"), [put], TestContext.Current.CancellationToken);
 
         Assert.Equal([(Unavailable, null)], await AskAsync(ann, ann.Address));
     }

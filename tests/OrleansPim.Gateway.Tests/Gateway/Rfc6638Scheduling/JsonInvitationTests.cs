@@ -106,7 +106,7 @@ public sealed class JsonInvitationTests(SchedulingHost world)
     public async Task An_edit_under_the_ETag_of_the_last_write_takes_effect_once_and_an_older_ETag_is_refused(bool isRepeated)
     {
         var (ann, ben) = await world.NewPairAsync();
-        var library = world.Host.Client.Subscriber(ann.Id);
+        var library = world.Host.Client.Operator.Subscriber(ann.Id);
         var write = new ItemWrite(CollectionId.Calendar, new ItemName("m.ics"), new DeviceId("phone")) { Scheduling = SchedulingIntent.Default };
         byte[] Body(string place) => Encoding.UTF8.GetBytes(ann.Meeting("m", [ben.Address], $"LOCATION:{place}\r\n"));
         var tag = (await library.WriteItemAsync(write, Body("Here"), Stop)).Outcomes[0].ETag;

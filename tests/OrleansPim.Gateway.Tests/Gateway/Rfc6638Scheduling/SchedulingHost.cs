@@ -35,7 +35,7 @@ public sealed class SchedulingHost : IAsyncLifetime
     {
         var person = new Person(await Host.NewPhoneAsync(), address ?? $"person{Interlocked.Increment(ref _people)}@example.net");
         var profile = new SubscriberProfile { Email = person.Address };
-        await Host.Client.Subscriber(person.Id).SetProfileAsync(new RequestId(Host.Cluster.Ids.NextId()), DeviceId.Administration, profile, Stop);
+        await Host.Client.Operator.Subscriber(person.Id).SetProfileAsync(new RequestId(Host.Cluster.Ids.NextId()), DeviceId.Administration, profile, Stop);
         return person;
     }
 
@@ -49,13 +49,13 @@ public sealed class SchedulingHost : IAsyncLifetime
 
     internal async Task ConfirmAsync(Person person)
     {
-        var (access, device) = (Host.Client.Subscriber(person.Id).Access, new DeviceId("phone"));
+        var (access, device) = (Host.Client.Operator.Subscriber(person.Id).Access, new DeviceId("phone"));
         var link = await access.MakeLinkAsync(new LinkRequest(LinkPurpose.ConfirmEmail, device) { Email = person.Address }, Stop);
         Assert.True(await access.ConfirmEmailAsync(link.Link!.Secret, device, Stop));
     }
 
     internal async Task SetAsync(Person person, SetSchedulingOptions options) =>
-        Assert.Null(await Host.Client.Scheduling(person.Id).ChangeAsync(new DeviceId("phone"), options, Stop));
+        Assert.Null(await Host.Client.Operator.Scheduling(person.Id).ChangeAsync(new DeviceId("phone"), options, Stop));
 
     /// <summary>Runs steps while the operator has scheduling disabled.</summary>
     internal async Task WhileDisabledAsync(Func<Task> steps)

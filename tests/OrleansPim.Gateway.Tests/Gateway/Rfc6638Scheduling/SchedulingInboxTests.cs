@@ -50,7 +50,8 @@ public sealed class SchedulingInboxTests(SchedulingHost world)
 
         Assert.Empty((await ben.ReadAsync(ben.Inbox)).Concat(await ben.ReadAsync()));
         Assert.NotEqual(full, await CTagAsync(ben));
-        Assert.True(Assert.Single((await world.Host.Client.Scheduling(ben.Id).GetInboxAsync(TestContext.Current.CancellationToken)).Messages).IsWaiting);
+        Assert.True(Assert.Single((await world.Host.Client.Operator.Scheduling(ben.Id)
+            .GetInboxAsync(TestContext.Current.CancellationToken)).Messages).IsWaiting);
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class UnmarkedChangeTests(SchedulingHost world)
             {
                 "batch" => (await ChangeAsync(ann, new { op = "put", kind = "calendar", collection = "calendar", name, body, schedule })).IsSuccess,
                 "upload" => (await ann.Phone.SendAsync("PUT", upload + (schedule ? "&schedule=true" : ""), body, Calendar)).IsSuccess,
-                _ => (await world.Host.Client.Subscriber(ann.Id).WriteItemAsync(write, Encoding.UTF8.GetBytes(body), Stop)).IsCommitted,
+                _ => (await world.Host.Client.Operator.Subscriber(ann.Id).WriteItemAsync(write, Encoding.UTF8.GetBytes(body), Stop)).IsCommitted,
             });
         }
     }

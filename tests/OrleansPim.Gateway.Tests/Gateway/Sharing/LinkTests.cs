@@ -200,9 +200,9 @@ public sealed class LinkTests(GatewayHost host)
     public async Task Watch_of_a_link_hears_of_the_owners_change_and_ends_with_the_share()
     {
         var (family, stop) = (await Family.NewAsync(host, "read"), TestContext.Current.CancellationToken);
-        var other = host.Client.Subscriber(family.Other.Subscriber);
+        var other = host.Client.Operator.Subscriber(family.Other.Subscriber);
         var info = await other.GetInfoAsync(ReadConsistency.Bounded, stop);
-        var link = other.With(info, host.Client.Shares(info.Id).Open(info, info.Shares!.Links[0].Address));
+        var link = other.With(info, host.Client.Operator.Shares(info.Id).Open(info, info.Shares!.Links[0].Address));
         await using var pages = link.WatchAsync(new SyncRequest { Collection = link.Source!.Id, Since = 0 }, stop).GetAsyncEnumerator(stop);
         await pages.MoveNextAsync();
 
@@ -239,6 +239,6 @@ public sealed class LinkTests(GatewayHost host)
         Assert.Equal(200, (await family.GiveAsync("read", " Nobody-Here ")).Code);
 
         Assert.Equal(["accepted", "invited"], (await Family.SharesAsync(family.Owner, "given")).Select(grant => grant.GetProperty("state").GetString()));
-        Assert.False((await host.Client.Subscriber(SubscriberId.Parse("nobody-here")).GetStandingAsync(CancellationToken.None)).Exists);
+        Assert.False((await host.Client.Operator.Subscriber(SubscriberId.Parse("nobody-here")).GetStandingAsync(CancellationToken.None)).Exists);
     }
 }

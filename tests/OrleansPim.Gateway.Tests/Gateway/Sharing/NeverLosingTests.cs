@@ -29,7 +29,7 @@ public abstract class NeverLosingTests(GatewayHost host, GatewayHost ofOther)
     {
         var family = await NewAsync();
         await family.Other.PutEventAsync(family.Link + "b.ics", Samples.Event("b"));
-        var other = ofOther.Client.Subscriber(family.Other.Subscriber);
+        var other = ofOther.Client.Operator.Subscriber(family.Other.Subscriber);
 
         await other.DeleteAccountAsync(CancellationToken.None);
 

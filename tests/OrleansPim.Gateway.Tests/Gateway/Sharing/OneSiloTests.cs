@@ -135,7 +135,7 @@ public sealed class OneSiloTests : NeverLosingTests
 
         await LoseAsync(family.Owner, family.Own, [.. before]);
 
-        var share = Assert.Single(await _host.Client.Shares(family.Other.Subscriber).ListAsync(CancellationToken.None), one => one.IsPaused);
+        var share = Assert.Single(await _host.Client.Operator.Shares(family.Other.Subscriber).ListAsync(CancellationToken.None), one => one.IsPaused);
         Assert.True(share.IsLost);
         Assert.Equal(503, (await ListAsync(family)).Code);
     }
@@ -170,7 +170,7 @@ public sealed class OneSiloTests : NeverLosingTests
         await _host.UnloadAsync(phone.Subscriber);
         await _host.RollBackAsync(before);
         Assert.Equal(503, (await phone.SyncAsync(collection, token)).Code);
-        await _host.Client.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None);
+        await _host.Client.Operator.Subscriber(phone.Subscriber).AcceptLossAsync(CancellationToken.None);
     }
 
     // An epoch's stamp has whole seconds.
@@ -183,7 +183,7 @@ public sealed class OneSiloTests : NeverLosingTests
 
     private async Task ConfirmAsync(Phone phone, bool isByOperator = false)
     {
-        var account = _host.Client.Subscriber(phone.Subscriber);
+        var account = _host.Client.Operator.Subscriber(phone.Subscriber);
         var info = await account.GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None);
         var by = isByOperator ? DeviceId.Administration : info.Devices[0].Id;
         Assert.True(await account.Access.ResumeListingsAsync(info.ListingPause!.Since, by, CancellationToken.None));

@@ -86,7 +86,7 @@ public sealed class ShareLimitTests(GatewayHost host)
         var family = await Family.NewAsync(host);
         var info = await InfoAsync(family.Other);
         var link = info.Shares!.Links[0];
-        var source = host.Client.Shares(info.Id).Open(info, link.Address);
+        var source = host.Client.Operator.Shares(info.Id).Open(info, link.Address);
         await family.Ledger.ReadSharedAsync(new SharedRead { Pass = link.PassOf(info.Id), UploadLength = (int)ShareRateLimit.Uploads.Burst - 1_000_000 }, Stop);
 
         foreach (var uid in (string[])["b", "c"])
@@ -143,5 +143,5 @@ public sealed class ShareLimitTests(GatewayHost host)
 
     private static string Note(int length) => $"DESCRIPTION:{new string('x', length)}\r\n";
 
-    private Task<SubscriberInfo> InfoAsync(Phone phone) => host.Client.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop);
+    private Task<SubscriberInfo> InfoAsync(Phone phone) => host.Client.Operator.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop);
 }

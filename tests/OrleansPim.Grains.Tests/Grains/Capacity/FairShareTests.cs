@@ -1,3 +1,4 @@
+using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Push;
@@ -147,7 +148,7 @@ public sealed class FairShareTests
         queue.TryEnter(OpenPriority.Read, 1);
         var poll = followsPoll ? grain.AuthenticateAsync(password, Never) : Task.CompletedTask;
 
-        CallPurposes.Announce(CallPurpose.Change);
+        CallContext.RaisePurpose(CallPurpose.Change);
         var check = grain.AuthenticateAsync(password, Never);
         queue.Leave(running);
 

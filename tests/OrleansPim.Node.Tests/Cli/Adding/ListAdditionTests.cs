@@ -134,7 +134,7 @@ public sealed class ListAdditionTests(RunningNode node) : IClassFixture<RunningN
 
     private Task<CommandLine> AddAsync(string file, params string[] options) => CommandLine.RunAsync(node, ["subscriber", "add", "--from", file, .. options]);
 
-    private SubscriberClient Subscriber(string id) => node.Node.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse(id));
+    private SubscriberClient Subscriber(string id) => node.Node.Services.GetRequiredService<PimClient>().Operator.Subscriber(SubscriberId.Parse(id));
 
     private async Task<List<string>> OrdersAsync(RunningNode? other = null)
     {

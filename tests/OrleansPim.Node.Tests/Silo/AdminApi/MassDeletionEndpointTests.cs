@@ -36,7 +36,7 @@ public sealed class MassDeletionEndpointTests
     {
         await using var host = new GatewayHost();
         await host.InitializeAsync();
-        var (subscriber, stop) = (host.Client.Subscriber((await WipeAsync(host)).Subscriber), TestContext.Current.CancellationToken);
+        var (subscriber, stop) = (host.Client.Operator.Subscriber((await WipeAsync(host)).Subscriber), TestContext.Current.CancellationToken);
 
         await subscriber.DeleteAccountAsync(stop);
         var whileDeleted = await CountAsync();

@@ -69,7 +69,7 @@ public sealed class DeskNode : IAsyncLifetime
     /// <summary>A customer in Stockholm with the device <c>phone</c>.</summary>
     internal async Task<DeskCustomer> NewCustomerAsync(string id, string? name = null, string? phone = null)
     {
-        var subscriber = Get<PimClient>().Subscriber(SubscriberId.Parse(id));
+        var subscriber = Get<PimClient>().Operator.Subscriber(SubscriberId.Parse(id));
         var profile = new SubscriberProfile { Name = name, Email = $"{id}@example.org", Phone = phone, TimeZone = "Europe/Stockholm" };
         var made = await subscriber.ProvisionAsync(new ProvisionRequest { RequestId = new RequestId(Guid.NewGuid()), Device = new DeviceId("phone"), Profile = profile }, Stop);
         return new DeskCustomer(this, id, made.Credential!.Password);
@@ -97,7 +97,7 @@ internal sealed record DeskCustomer(DeskNode Desk, string Id, string Password)
 
     public string Page => $"/desk/{Id}";
 
-    public SubscriberClient Subscriber => Desk.Get<PimClient>().Subscriber(SubscriberId.Parse(Id));
+    public SubscriberClient Subscriber => Desk.Get<PimClient>().Operator.Subscriber(SubscriberId.Parse(Id));
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -133,7 +133,7 @@ internal sealed record DeskCustomer(DeskNode Desk, string Id, string Password)
     public async Task<int> CountAsync(CollectionId collection) => (await Subscriber.GetCollectionsAsync(Stop)).Single(one => one.Id == collection).ItemCount;
 
     /// <summary>What the customer is told of staff.</summary>
-    public Task<IReadOnlyList<AccountOrder>> ReadOrdersAsync() => Desk.Get<PimClient>().GetOrdersAsync(Subscriber.Id, Stop);
+    public Task<IReadOnlyList<AccountOrder>> ReadOrdersAsync() => Desk.Get<PimClient>().Operator.GetOrdersAsync(Subscriber.Id, Stop);
 
     private async Task ExpectAsync(HttpMethod method, string path, HttpContent? body = null) => Assert.InRange((int)await SendAsync(method, path, body), 200, 204);
 

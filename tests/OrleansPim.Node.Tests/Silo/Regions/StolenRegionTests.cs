@@ -102,7 +102,7 @@ public sealed class StolenRegionTests
         Assert.True((await phone.SendAsync("PUT", phone.Photos + "marked-file-name.jpg", photo)).IsSuccess);
         (await CommandLine.RunAsync(node, "operator", "add", "marked-operator", "--role", "viewer")).Succeeded();
 
-        var (subscriber, device) = (node.Node.Services.GetRequiredService<PimClient>().Subscriber(phone.Subscriber), new DeviceId("marked-device"));
+        var (subscriber, device) = (node.Node.Services.GetRequiredService<PimClient>().Operator.Subscriber(phone.Subscriber), new DeviceId("marked-device"));
         await subscriber.AddDeviceAsync(device, Stop);
         await subscriber.SetProfileAsync(new RequestId(Guid.NewGuid()), device, new SubscriberProfile { Name = "marked-profile" }, Stop);
         var feed = new PutFeed { Id = Feed.AddressOf(new RequestId(Guid.NewGuid())), Source = "https://127.0.0.1/marked-feed-password.ics", IsOn = false };

@@ -99,7 +99,7 @@ public sealed class DecisionRolloutTests : IAsyncLifetime
         await InviteAndCancelAsync();
 
         // Calls are compared in the order of their arrival, and one run follows the stop of another.
-        var ann = _gateway.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse("ann"));
+        var ann = _gateway.Services.GetRequiredService<PimClient>().Operator.Subscriber(SubscriberId.Parse("ann"));
         for (var run = 0; run < 2; run++)
         {
             var before = (await _admin.GetRolloutAsync(Stop)).Evidence?.Decisions ?? 0;
@@ -179,7 +179,7 @@ public sealed class DecisionRolloutTests : IAsyncLifetime
 
     private async Task AddAsync(string name)
     {
-        var subscriber = _gateway.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse(name));
+        var subscriber = _gateway.Services.GetRequiredService<PimClient>().Operator.Subscriber(SubscriberId.Parse(name));
         var profile = new SubscriberProfile { Name = name, Email = $"{name}@example.org" };
         var request = new ProvisionRequest { RequestId = new RequestIdSource().Next(), Device = Device, Profile = profile };
         var added = await subscriber.ProvisionAsync(request, Stop);

@@ -89,7 +89,8 @@ public sealed class ScheduledMaintenanceTests
         await using var node = new RunningNode { MoreArguments = ["--Pim:Demo:Subscriber=", "--Pim:Faults:Allowed=true"] };
         await node.InitializeAsync();
         var (services, phone) = (node.Node.Services, await CommandLine.AddPhoneAsync(node, "ann"));
-        var (keeper, ann) = (services.GetRequiredService<VaultKeeper>(), services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse("ann")));
+        var keeper = services.GetRequiredService<VaultKeeper>();
+        var ann = services.GetRequiredService<PimOperatorClient>().Subscriber(SubscriberId.Parse("ann"));
         (await phone.PutCardAsync("b.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:b\r\nFN:Bob\r\nEND:VCARD\r\n")).EnsureSuccess();
         await ann.DeleteAccountAsync(Stop);
         await CommandLine.RunAsync(node, "gc");
@@ -132,7 +133,7 @@ public sealed class ScheduledMaintenanceTests
         await using var node = new RunningNode { MoreArguments = ["--Pim:Demo:Subscriber=", "--Pim:Faults:Allowed=true", "--Pim:Vault:Enabled=false"] };
         await node.InitializeAsync();
         await CommandLine.AddPhoneAsync(node, "ann");
-        await node.Node.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse("ann")).DeleteAccountAsync(Stop);
+        await node.Node.Services.GetRequiredService<PimClient>().Operator.Subscriber(SubscriberId.Parse("ann")).DeleteAccountAsync(Stop);
         await CommandLine.RunAsync(node, "gc");
         await AwaitOverdueAsync(0);
 

@@ -37,9 +37,10 @@ public sealed class WebhookTests(WebhookHost host) : IClassFixture<WebhookHost>,
         await host.StartAsync("here");
         (_ann, _ben) = (await NewPhoneAsync(), await NewPhoneAsync());
         var client = host.Gateway.Client;
-        await client.Shares(_ann.Subscriber).GiveAsync(NewRequest(), Device, new GiveShare(CollectionId.Calendar, _ben.Subscriber, ShareAccess.Read), Stop);
+        await client.Operator.Shares(_ann.Subscriber)
+            .GiveAsync(NewRequest(), Device, new GiveShare(CollectionId.Calendar, _ben.Subscriber, ShareAccess.Read), Stop);
         var link = (await InfoAsync(_ben)).Shares!.Links.Single();
-        await client.Shares(_ben.Subscriber).AnswerAsync(NewRequest(), Device, link.Id, ShareState.Accepted, Stop);
+        await client.Operator.Shares(_ben.Subscriber).AnswerAsync(NewRequest(), Device, link.Id, ShareState.Accepted, Stop);
         await DeliverAsync();
     }
 
@@ -97,7 +98,7 @@ public sealed class WebhookTests(WebhookHost host) : IClassFixture<WebhookHost>,
         await GrainOf(_ann).ChangeFeedsAsync(NewRequest(), Device, new PutFeed { Id = Feed.Birthdays, IsOn = true }, Stop);
         Assert.Equal("calendar", KindsOf(await DeliverAsync(), _ann));
 
-        await host.Gateway.Client.Shares(_ann.Subscriber).EndAsync(NewRequest(), Device, new EndShare(CollectionId.Calendar, _ben.Subscriber), Stop);
+        await host.Gateway.Client.Operator.Shares(_ann.Subscriber).EndAsync(NewRequest(), Device, new EndShare(CollectionId.Calendar, _ben.Subscriber), Stop);
         Assert.Equal("account", KindsOf(await DeliverAsync(), _ann));
     }
 
@@ -151,7 +152,8 @@ public sealed class WebhookTests(WebhookHost host) : IClassFixture<WebhookHost>,
         await PutCardAsync(_ann, "one");
         await DeliverAsync();
 
-        await host.Gateway.Client.Subscriber(_ann.Subscriber).RestoreAsync(new RestoreRequest { Order = NewRequest(), Sequence = before, By = Device }, Stop);
+        await host.Gateway.Client.Operator.Subscriber(_ann.Subscriber)
+            .RestoreAsync(new RestoreRequest { Order = NewRequest(), Sequence = before, By = Device }, Stop);
 
         var changes = await DeliverAsync();
         Assert.Contains("addressBook", KindsOf(changes, _ann), StringComparison.Ordinal);
@@ -335,7 +337,8 @@ public sealed class WebhookTests(WebhookHost host) : IClassFixture<WebhookHost>,
     private ISubscriberGrain GrainOf(Phone phone) =>
         host.Gateway.Services.GetRequiredService<IGrainFactory>().GetGrain<ISubscriberGrain>(phone.Subscriber.Value);
 
-    private Task<SubscriberInfo> InfoAsync(Phone phone) => host.Gateway.Client.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop);
+    private Task<SubscriberInfo> InfoAsync(Phone phone) =>
+        host.Gateway.Client.Operator.Subscriber(phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop);
 
     private void SetAll(Action<FaultyRegionStore> set) => host.Gateway.Cluster.Faults.ToList().ForEach(set);
 

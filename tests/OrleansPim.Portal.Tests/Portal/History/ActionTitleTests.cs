@@ -99,7 +99,7 @@ public sealed class ActionTitleTests(GatewayHost host)
     {
         using var owner = await Owner.NewAsync(host);
         await owner.PutCardAsync("a", "FN:Erik Sand");
-        var sequence = (await host.Client.Subscriber(owner.Phone.Subscriber).GetStandingAsync(TestContext.Current.CancellationToken)).Sequence;
+        var sequence = (await host.Client.Operator.Subscriber(owner.Phone.Subscriber).GetStandingAsync(TestContext.Current.CancellationToken)).Sequence;
         Assert.Equal(204, (await owner.Phone.SendAsync("DELETE", owner.Phone.Contacts + "a.vcf")).Code);
         await owner.PutTaskAsync("t", "SUMMARY:Milk");
         await owner.PressAsync($"/history/before/{sequence + 1}", "Restore");

@@ -248,7 +248,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
     private static async Task<int> CountAsync(Phone phone) => (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Hrefs.Count - 1;
 
     private async Task ChangeAsync(Phone phone, params Change[] changes) =>
-        Assert.True((await host.Client.Subscriber(phone.Subscriber).ChangeAsync(new DeviceId("phone"), changes, CancellationToken.None)).IsCommitted);
+        Assert.True((await host.Client.Operator.Subscriber(phone.Subscriber).ChangeAsync(new DeviceId("phone"), changes, CancellationToken.None)).IsCommitted);
 
     /// <summary>There are 46 contacts, and a phone deletes them one by one.</summary>
     private async Task WipeAsync(Phone phone)

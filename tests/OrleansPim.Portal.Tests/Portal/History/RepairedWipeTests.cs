@@ -55,7 +55,7 @@ public sealed class RepairedWipeTests(GatewayHost host)
     {
         using var owner = await Owner.NewAsync(host);
         await WipeAsync(owner);
-        var (subscriber, stop) = (host.Client.Subscriber(owner.Phone.Subscriber), TestContext.Current.CancellationToken);
+        var (subscriber, stop) = (host.Client.Operator.Subscriber(owner.Phone.Subscriber), TestContext.Current.CancellationToken);
         var wipe = (await subscriber.GetInfoAsync(ReadConsistency.Linearizable, stop)).MassDeletions.Single();
         var repair = await subscriber.RestoreAsync(new RestoreRequest { Sequence = wipe.Before, OnlyMissing = true }, stop);
         await subscriber.RestoreAsync(new RestoreRequest { Sequence = repair.Before, OnlyRestores = true }, stop);

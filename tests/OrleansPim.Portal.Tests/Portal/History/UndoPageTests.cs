@@ -148,7 +148,7 @@ public sealed class UndoPageTests(GatewayHost host)
 
     private async Task ChangeAsync(Owner owner, string device, IEnumerable<Change> changes)
     {
-        var subscriber = host.Client.Subscriber(owner.Phone.Subscriber);
+        var subscriber = host.Client.Operator.Subscriber(owner.Phone.Subscriber);
         Assert.True((await subscriber.ChangeAsync(new DeviceId(device), [.. changes], TestContext.Current.CancellationToken)).IsCommitted);
     }
 }

@@ -46,7 +46,7 @@ public sealed class ProviderRecipeTests : IAsyncLifetime
         Assert.Equal(401, await ExchangeAsync(ClaimsOf(recipe.IdToken)));
         Assert.Equal(403, await ExchangeAsync(ClaimsOf(otherScope)));
         Assert.Equal((200, 200), (await ExchangeAsync(refreshed), await ExchangeAsync(undated)));
-        await _host!.Client.Subscriber(_phone.Subscriber).RevokeDeviceAsync(new DeviceId("pixel-9"), Stop);
+        await _host!.Client.Operator.Subscriber(_phone.Subscriber).RevokeDeviceAsync(new DeviceId("pixel-9"), Stop);
         Assert.Equal((401, 401), (await ExchangeAsync(refreshed), await ExchangeAsync(undated)));
         Assert.Equal(200, await ExchangeAsync(ClaimsOf(recipe.AccessToken)));
     }
@@ -69,11 +69,11 @@ public sealed class ProviderRecipeTests : IAsyncLifetime
     public async Task Successor_refuses_the_authentication_of_a_former_owner_with_the_same_subject()
     {
         var recipe = await StartAsync("Entra ID");
-        var former = _host!.Client.Subscriber(_phone.Subscriber);
+        var former = _host!.Client.Operator.Subscriber(_phone.Subscriber);
         await former.DeleteAccountAsync(Stop);
         await former.Access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), new SetRecycled(true), Stop);
         var request = new ProvisionRequest { RequestId = new RequestId(Guid.NewGuid()), Device = new DeviceId("phone"), Generation = 2 };
-        await _host.Client.Subscriber(SubscriberId.Parse("4711.2")).ProvisionAsync(request, Stop);
+        await _host.Client.Operator.Subscriber(SubscriberId.Parse("4711.2")).ProvisionAsync(request, Stop);
         var undated = ClaimsOf(recipe.AccessToken.Replace("auth_time", "other", StringComparison.Ordinal), issued: 0);
 
         Assert.Equal(200, await ExchangeAsync(ClaimsOf(recipe.AccessToken)));

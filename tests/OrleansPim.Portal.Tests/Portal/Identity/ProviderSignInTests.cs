@@ -73,7 +73,7 @@ public sealed class ProviderSignInTests
         var page = await user.SignInAsync();
 
         Assert.Contains("could not be verified", page.Notice, StringComparison.Ordinal);
-        Assert.Single((await _host.Gateway.Client.Subscriber(phone.Subscriber).Access.GetAsync(Stop)).Devices);
+        Assert.Single((await _host.Gateway.Client.Operator.Subscriber(phone.Subscriber).Access.GetAsync(Stop)).Devices);
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class ProviderSignInTests
     {
         var (login, phone) = await _host.NewPersonAsync();
         using var user = NewUser(login);
-        var subscriber = _host.Gateway.Client.Subscriber(phone.Subscriber);
+        var subscriber = _host.Gateway.Client.Operator.Subscriber(phone.Subscriber);
         var first = new SyncRequest { Collection = CollectionId.Contacts, Since = 0, Device = new DeviceId("phone") };
         var ahead = first.After((await subscriber.SyncAsync(first, Stop))!) with { Since = 100, AtLeast = 100 };
         Assert.True((await Assert.ThrowsAsync<UnavailableException>(() => subscriber.SyncAsync(ahead, Stop))).IsOnHold);
@@ -114,10 +114,10 @@ public sealed class ProviderSignInTests
         using ProviderUser owner = NewUser(login), other = NewUser($"{login}~2");
         await owner.SignInAsync();
 
-        await _host.Gateway.Client.Subscriber(phone.Subscriber).RevokeDeviceAsync(DeviceId.Provider, Stop);
+        await _host.Gateway.Client.Operator.Subscriber(phone.Subscriber).RevokeDeviceAsync(DeviceId.Provider, Stop);
 
         Assert.Equal(403, (await other.SignInAsync()).Status);
-        await _host.Gateway.Client.Subscriber(phone.Subscriber).Access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), new UnlinkIdentity(), Stop);
+        await _host.Gateway.Client.Operator.Subscriber(phone.Subscriber).Access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), new UnlinkIdentity(), Stop);
         await ProviderHost.NextSecondAsync();
         Assert.Equal("/", (await other.SignInAsync()).Address);
     }
@@ -168,7 +168,7 @@ public sealed class ProviderSignInTests
         await user.GetAsync(prompt.Link(ProviderHost.Link));
         await user.PressAsync(prompt, "Continue");
 
-        Assert.Equal("Nora", (await _host.Gateway.Client.Subscriber(phone.Subscriber).GetProfileAsync(Stop)).Name);
+        Assert.Equal("Nora", (await _host.Gateway.Client.Operator.Subscriber(phone.Subscriber).GetProfileAsync(Stop)).Name);
     }
 
     [Fact]
@@ -211,7 +211,7 @@ public sealed class ProviderSignInTests
     public async Task Required_provider_closes_every_other_way_into_the_portal_and_uses_no_secret_up()
     {
         var (login, phone) = await _host.NewPersonAsync();
-        var (access, first, site) = (_host.Gateway.Client.Subscriber(phone.Subscriber).Access, new DeviceId("phone"), _host.Strict.Address);
+        var (access, first, site) = (_host.Gateway.Client.Operator.Subscriber(phone.Subscriber).Access, new DeviceId("phone"), _host.Strict.Address);
         var code = (await access.MakeRecoveryCodesAsync(first, new RequestId(Guid.NewGuid()), Stop))[0];
         var link = (await access.MakeLinkAsync(new LinkRequest(LinkPurpose.Account, first), Stop)).Link!.Path;
         using var browser = await _host.Gateway.SignInAsync(phone);

@@ -39,9 +39,10 @@ public sealed class TokenExchangeTests
         var app = phone.With(Read(answers[0], "password"));
         Assert.True(await AccountPages.WorksAsync(app));
         Assert.Equal(403, (await app.SendAsync("DELETE", $"/api/v1/subscribers/{app.Segment}/account")).Code);
-        var device = Assert.Single((await _host.Gateway.Client.Subscriber(phone.Subscriber).Access.GetAsync(Stop)).Devices, one => one.Name is not null);
+        var device = Assert.Single((await _host.Gateway.Client.Operator.Subscriber(phone.Subscriber)
+            .Access.GetAsync(Stop)).Devices, one => one.Name is not null);
         Assert.Equal((DeviceKind.Phone, false), (device.Kind, device.IsByStaff));
-        Assert.Empty(await _host.Gateway.Client.GetOrdersAsync(phone.Subscriber, Stop));
+        Assert.Empty(await _host.Gateway.Client.Operator.GetOrdersAsync(phone.Subscriber, Stop));
     }
 
     [Fact]
@@ -64,7 +65,7 @@ public sealed class TokenExchangeTests
         await AssertRefusedAsync(token, "expired at");
         var withPassword = await phone.SendAsync("POST", TokenExchangeEndpoint.Path, "{}", ("Content-Type", "application/json"));
         Assert.Equal((401, "Bearer"), (withPassword.Code, withPassword.Headers["WWW-Authenticate"]));
-        Assert.Single((await _host.Gateway.Client.Subscriber(phone.Subscriber).Access.GetAsync(Stop)).Devices);
+        Assert.Single((await _host.Gateway.Client.Operator.Subscriber(phone.Subscriber).Access.GetAsync(Stop)).Devices);
 
         async Task AssertRefusedAsync(string wrong, string message)
         {
@@ -120,7 +121,7 @@ public sealed class TokenExchangeTests
         var id = Guid.NewGuid();
         var first = await ExchangeAsync(phone, await user.GetTokenAsync(_host.Issuer), id);
         await ProviderHost.NextSecondAsync();
-        await _host.Gateway.Client.Subscriber(phone.Subscriber).RevokeDeviceAsync(new DeviceId(Read(first, "device")), Stop);
+        await _host.Gateway.Client.Operator.Subscriber(phone.Subscriber).RevokeDeviceAsync(new DeviceId(Read(first, "device")), Stop);
 
         var silent = await ExchangeAsync(phone, await user.GetTokenAsync(_host.Issuer), id);
         var fresh = await ExchangeAsync(phone, await user.GetTokenAsync(_host.Issuer, isFresh: true), id);
@@ -136,11 +137,11 @@ public sealed class TokenExchangeTests
         var (login, phone) = await _host.NewPersonAsync();
         using ProviderUser former = new(_host.Gateway.Address, login), next = new(_host.Gateway.Address, $"{login}~2");
         (await ExchangeAsync(phone, await former.GetTokenAsync(_host.Issuer))).EnsureSuccess();
-        var (old, successor) = (_host.Gateway.Client.Subscriber(phone.Subscriber), SubscriberId.Parse($"{phone.Subscriber}.2"));
+        var (old, successor) = (_host.Gateway.Client.Operator.Subscriber(phone.Subscriber), SubscriberId.Parse($"{phone.Subscriber}.2"));
         await old.DeleteAccountAsync(Stop);
         await old.Access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), new SetRecycled(true), Stop);
         var request = new ProvisionRequest { RequestId = new RequestId(Guid.NewGuid()), Device = new DeviceId("phone"), Generation = 2 };
-        await _host.Gateway.Client.Subscriber(successor).ProvisionAsync(request, Stop);
+        await _host.Gateway.Client.Operator.Subscriber(successor).ProvisionAsync(request, Stop);
         Assert.Equal(403, (await ExchangeAsync(phone, await former.GetTokenAsync(_host.Issuer, isFresh: true))).Code);
         await old.ReturnAccountAsync(Stop);
 
@@ -154,7 +155,7 @@ public sealed class TokenExchangeTests
     {
         var (login, phone) = await _host.NewPersonAsync();
         using var user = new ProviderUser(_host.Gateway.Address, login);
-        var access = _host.Gateway.Client.Subscriber(phone.Subscriber).Access;
+        var access = _host.Gateway.Client.Operator.Subscriber(phone.Subscriber).Access;
         var suspension = new AccountSuspension(TimeProvider.System.GetUtcNow(), "billing", true);
         await access.ChangeAccountAsync(new RequestId(Guid.NewGuid()), new SuspendAccount(suspension), Stop);
 

@@ -140,7 +140,7 @@ public sealed class GuestPagesTests(InvitationHost host)
         Assert.Equal(["REQUEST"], await ListMessagesAsync(ben));
 
         async Task<IEnumerable<string>> ListMessagesAsync(Attendee person) =>
-            (await host.Account.Gateway.Client.Scheduling(person.Owner.Phone.Subscriber).GetInboxAsync(CancellationToken.None)).Messages
+            (await host.Account.Gateway.Client.Operator.Scheduling(person.Owner.Phone.Subscriber).GetInboxAsync(CancellationToken.None)).Messages
             .Select(message => message.Method);
     }
 

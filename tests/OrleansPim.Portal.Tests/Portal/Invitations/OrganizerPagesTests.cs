@@ -213,7 +213,7 @@ public sealed class OrganizerPagesTests(InvitationHost host)
 
         async Task<(bool, bool)> ReadOptionsAsync()
         {
-            var info = await host.Account.Gateway.Client.Scheduling(ann.Owner.Phone.Subscriber).GetInfoAsync(CancellationToken.None);
+            var info = await host.Account.Gateway.Client.Operator.Scheduling(ann.Owner.Phone.Subscriber).GetInfoAsync(CancellationToken.None);
             return (info.SendsNothing, info.SharesBusyTime);
         }
     }

@@ -151,7 +151,7 @@ public sealed class ImportPagesTests(GatewayHost host)
         Assert.Contains("Updated 1 existing item.", second.Notice, StringComparison.Ordinal);
         Assert.Equal(("2019-06-08T12:00:00-00:00", null), (dated, await TakenAtAsync()));
 
-        async Task<string?> TakenAtAsync() => PhotoDate.Of((await host.Client.Subscriber(owner.Phone.Subscriber)
+        async Task<string?> TakenAtAsync() => PhotoDate.Of((await host.Client.Operator.Subscriber(owner.Phone.Subscriber)
             .GetItemAsync(new CollectionId(CollectionKind.Photos, "Lake"), new ItemName("a.jpg"), TestContext.Current.CancellationToken))!.Info);
     }
 

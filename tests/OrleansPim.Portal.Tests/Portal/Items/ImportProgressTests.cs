@@ -96,7 +96,7 @@ public sealed class ImportProgressTests(ImportGate gate, SharedChromium chromium
         Assert.Contains(Interrupted, today.Text, StringComparison.Ordinal);
         Assert.StartsWith("Imported 2 photos", (await owner.Browser.PressAsync(today, "Continue import")).Notice, StringComparison.Ordinal);
 
-        var subscriber = gate.Host.Client.Subscriber(owner.Phone.Subscriber);
+        var subscriber = gate.Host.Client.Operator.Subscriber(owner.Phone.Subscriber);
         var before = await subscriber.GetStandingAsync(TestContext.Current.CancellationToken);
         await SendAsync(owner, "Import", archive);
         Assert.Equal(before.Sequence, (await subscriber.GetStandingAsync(TestContext.Current.CancellationToken)).Sequence);

@@ -98,7 +98,7 @@ public sealed class NewEventTests(GatewayHost host, SharedChromium chromium) : I
         var owner = await Owner.NewAsync(host);
         await owner.Phone.SendAsync("MKCALENDAR", $"{owner.Phone.Home()}family/");
         var change = new EventDefaults(new CollectionId(CollectionKind.Calendar, "family"), 45).ToChange(EventDefaults.Read(null))!;
-        await host.Client.Subscriber(owner.Phone.Subscriber).ChangeAsync(new DeviceId("phone"), [change], TestContext.Current.CancellationToken);
+        await host.Client.Operator.Subscriber(owner.Phone.Subscriber).ChangeAsync(new DeviceId("phone"), [change], TestContext.Current.CancellationToken);
         return owner;
     }
 }

@@ -116,7 +116,7 @@ public sealed partial class PhotoRecordPagesTests : IClassFixture<GatewayHost>
         var past = Image().Matches((await owner.Browser.GetAsync("/history")).Html).Select(match => WebUtility.HtmlDecode(match.Groups[1].Value)).ToList();
         await owner.PressAsync(Viewer, "Hide");
         await owner.PutAsync($"{owner.Phone.Photos}secret-again.jpg", Photo(3));
-        var (subscriber, stop) = (_host.Client.Subscriber(owner.Phone.Subscriber), TestContext.Current.CancellationToken);
+        var (subscriber, stop) = (_host.Client.Operator.Subscriber(owner.Phone.Subscriber), TestContext.Current.CancellationToken);
         await subscriber.ChangeAsync(new DeviceId("phone"), [Copy("secret-1.jpg"), Copy("secret-2.jpg")], stop);
 
         foreach (var address in pages.Append("/history"))

@@ -141,7 +141,7 @@ public sealed partial class SeriesPagesTests(GatewayHost host)
 
         Assert.Contains("Select a time zone", asked.Notice, StringComparison.Ordinal);
         Assert.Equal("16 09:00, 23 09:00, 30 09:00", await MarchAsync(owner));
-        Assert.Equal(Owner.Zone, (await host.Client.Subscriber(phone.Subscriber).GetProfileAsync(TestContext.Current.CancellationToken)).TimeZone);
+        Assert.Equal(Owner.Zone, (await host.Client.Operator.Subscriber(phone.Subscriber).GetProfileAsync(TestContext.Current.CancellationToken)).TimeZone);
         Assert.DoesNotContain("Your time zone", await owner.ReadAsync("/agenda/new"), StringComparison.Ordinal);
     }
 

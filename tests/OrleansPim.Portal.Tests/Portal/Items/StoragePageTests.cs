@@ -351,10 +351,10 @@ public sealed partial class StoragePageTests(GatewayHost host, SharedChromium ch
     }
 
     private async Task<long> BytesAsync(Owner owner) =>
-        (await host.Client.Subscriber(owner.Phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop)).Bytes;
+        (await host.Client.Operator.Subscriber(owner.Phone.Subscriber).GetInfoAsync(ReadConsistency.Linearizable, Stop)).Bytes;
 
     private async Task<int> CountAsync(Owner owner) =>
-        (await host.Client.Subscriber(owner.Phone.Subscriber).GetCollectionsAsync(Stop)).Single(folder => folder.Id == CollectionId.Photos).ItemCount;
+        (await host.Client.Operator.Subscriber(owner.Phone.Subscriber).GetCollectionsAsync(Stop)).Single(folder => folder.Id == CollectionId.Photos).ItemCount;
 
     private async Task<Owner> FillAsync()
     {
@@ -385,7 +385,7 @@ public sealed partial class StoragePageTests(GatewayHost host, SharedChromium ch
             TakenAt = new DateTime(2024, 7, 20, 18, 0, 0).AddDays(-(number / perDay)).AddMinutes(-number).ToString("s", CultureInfo.InvariantCulture),
         });
         foreach (var batch in puts.Chunk(25))
-            Assert.Null((await host.Client.Subscriber(owner.Phone.Subscriber).ChangeAsync(DeviceId.Administration, batch, Stop)).Refusal);
+            Assert.Null((await host.Client.Operator.Subscriber(owner.Phone.Subscriber).ChangeAsync(DeviceId.Administration, batch, Stop)).Refusal);
         return owner;
     }
 }

@@ -119,7 +119,7 @@ public sealed class TaskListTests(GatewayHost host, SharedChromium chromium) : I
             Components = ["VTODO"],
             Properties = new Dictionary<string, string> { ["{DAV:}displayname"] = "Shopping" },
         };
-        await host.Client.Subscriber(owner.Phone.Subscriber).ChangeAsync(new DeviceId("phone"), [list], TestContext.Current.CancellationToken);
+        await host.Client.Operator.Subscriber(owner.Phone.Subscriber).ChangeAsync(new DeviceId("phone"), [list], TestContext.Current.CancellationToken);
         await owner.PutTaskAsync("trip", "SUMMARY:Trip");
         await owner.PutTaskAsync("bags", "SUMMARY:Bags", "RELATED-TO;RELTYPE=PARENT:trip");
         await owner.PutTaskAsync("socks", "SUMMARY:Socks", "RELATED-TO:bags");

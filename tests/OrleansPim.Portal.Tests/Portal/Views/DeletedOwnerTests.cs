@@ -123,5 +123,6 @@ public sealed class DeletedOwnerTests(PartnerHost host)
     private static Task<Answer> CopyAsync(Family family) =>
         family.Other.SendAsync("POST", $"{Family.Api(family.Other)}/shares/received/{family.Id}/copy", (string?)null);
 
-    private async Task<IReadOnlyList<AccountNotice>> NoticesAsync(Phone phone) => await host.Gateway.Client.Scheduling(phone.Subscriber).GetNoticesAsync(Stop);
+    private async Task<IReadOnlyList<AccountNotice>> NoticesAsync(Phone phone) =>
+        await host.Gateway.Client.Operator.Scheduling(phone.Subscriber).GetNoticesAsync(Stop);
 }

@@ -120,7 +120,8 @@ public sealed class AccountSafeguardTests
         async Task<int> PollAsync() => (await phone.SyncAsync(phone.Contacts, string.Empty)).Code;
 
         async Task<AccountSuspension?> FindSuspensionAsync() =>
-            (await services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse("ann")).GetInfoAsync(ReadConsistency.Linearizable, Stop)).Suspension;
+            (await services.GetRequiredService<PimClient>().Operator.Subscriber(SubscriberId.Parse("ann"))
+                .GetInfoAsync(ReadConsistency.Linearizable, Stop)).Suspension;
     }
 
     [Fact, Trait("Category", "Slow")]

@@ -73,7 +73,7 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
     {
         using var billing = await Billing.AddAsync(node, "loops", share: 1);
         var phone = await CommandLine.AddPhoneAsync(node, "looping");
-        var added = await Client.Subscriber(phone.Subscriber).AddDeviceAsync(new DeviceId("tablet"), Stop);
+        var added = await Client.Operator.Subscriber(phone.Subscriber).AddDeviceAsync(new DeviceId("tablet"), Stop);
         var tablet = phone.With(added.Credential!.Password);
         await billing.Api.SuspendAsync("looping", Stop);
         for (var count = 0; count < 10; count++)
@@ -129,7 +129,7 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
         var friend = await CommandLine.AddPhoneAsync(node, "friend");
         (await former.PutCardAsync("a.vcf", Card)).EnsureSuccess();
         var share = new GiveShare(CollectionId.Contacts, former.Subscriber, ShareAccess.Read);
-        Assert.Null(await Client.Shares(friend.Subscriber).GiveAsync(new RequestIdSource().Next(), new DeviceId("phone"), share, Stop));
+        Assert.Null(await Client.Operator.Shares(friend.Subscriber).GiveAsync(new RequestIdSource().Next(), new DeviceId("phone"), share, Stop));
         (await CommandLine.RunAsync(node, "vault", "run")).Succeeded();
         Assert.Equal(412, (await billing.SendAsync("PUT", "v1/accounts/4917/successor", "{}")).Status);
 
@@ -137,7 +137,7 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
         Assert.Equal(409, (await billing.SendAsync("PUT", "v1/accounts/4917", "{}")).Status);
         var recycled = await billing.Api.RecycleAsync("4917", order, Stop);
 
-        var (phone, subscriber) = (await SetUpAsync(recycled.Link!), Client.Subscriber(SubscriberId.Parse("4917.2")));
+        var (phone, subscriber) = (await SetUpAsync(recycled.Link!), Client.Operator.Subscriber(SubscriberId.Parse("4917.2")));
         Assert.Equal(("4917.2", "4917"), (recycled.Account.Id, recycled.Account.Number));
         Assert.True(await billing.Api.RecycleAsync("4917", order, Stop) is { IsCreated: false, Account.Id: "4917.2", Link: null });
         await CommandLine.RunAsync(node, "vault", "restore", "4917.2");
@@ -149,7 +149,7 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
 
         Assert.True(await billing.Api.ReturnAsync("4917", Stop) is { Status: AccountStatus.Active, IsRecycled: true });
         Assert.Equal(Card, (await former.GetAsync($"{former.Contacts}a.vcf")).Text);
-        Assert.Equal(SubscriberProfile.Empty, await Client.Subscriber(former.Subscriber).GetProfileAsync(Stop));
+        Assert.Equal(SubscriberProfile.Empty, await Client.Operator.Subscriber(former.Subscriber).GetProfileAsync(Stop));
         Assert.Equal("4917.2", (await billing.Api.GetByNumberAsync("4917", Stop)).Id);
     }
 
@@ -160,7 +160,8 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
         var (former, friend) = (await CommandLine.AddPhoneAsync(node, "4918"), await CommandLine.AddPhoneAsync(node, "sharer"));
         var (ids, device) = (new RequestIdSource(), new DeviceId("phone"));
         await GiveAsync(CollectionId.Contacts, ShareAccess.ReadWrite);
-        Assert.True(await Client.Shares(former.Subscriber).AnswerAsync(ids.Next(), device, (await LinksAsync("4918"))[0].Id, ShareState.Accepted, Stop));
+        Assert.True(await Client.Operator.Shares(former.Subscriber)
+            .AnswerAsync(ids.Next(), device, (await LinksAsync("4918"))[0].Id, ShareState.Accepted, Stop));
         await billing.Api.DeleteAsync("4918", Stop);
         await billing.Api.RecycleAsync("4918", new NewAccount(), Stop);
 
@@ -171,10 +172,11 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
         Assert.Equal(CollectionId.Calendar, Assert.Single(await LinksAsync("4918.2")).Collection);
 
         async Task GiveAsync(CollectionId collection, ShareAccess access) =>
-            Assert.Null(await Client.Shares(friend.Subscriber).GiveAsync(ids.Next(), device, new GiveShare(collection, former.Subscriber, access), Stop));
+            Assert.Null(await Client.Operator.Shares(friend.Subscriber)
+                .GiveAsync(ids.Next(), device, new GiveShare(collection, former.Subscriber, access), Stop));
 
         async Task<IReadOnlyList<ShareLink>> LinksAsync(string id) =>
-            (await Client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Linearizable, Stop)).Shares!.Links;
+            (await Client.Operator.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Linearizable, Stop)).Shares!.Links;
     }
 
     [Fact]
@@ -345,7 +347,7 @@ public sealed class CarrierApiTests(RunningNode node) : IClassFixture<RunningNod
     private async Task<Phone> SetUpAsync(SetupLink link)
     {
         Assert.True(OneTimeLink.TryParse(link.Path["/add/".Length..], out var id, out var secret));
-        var added = await Client.Subscriber(id).Access.RedeemAsync(secret, new RequestIdSource().Next(), Stop);
+        var added = await Client.Operator.Subscriber(id).Access.RedeemAsync(secret, new RequestIdSource().Next(), Stop);
         return new Phone(node.Gateway, id, added.Credential!.Password);
     }
 }

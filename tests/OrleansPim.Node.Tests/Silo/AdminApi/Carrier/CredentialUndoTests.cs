@@ -160,7 +160,7 @@ public sealed class CredentialUndoTests(RunningNode node) : IClassFixture<Runnin
 
     private static async Task<int> PollAsync(Phone phone) => (await phone.SyncAsync(phone.Contacts, string.Empty)).Code;
 
-    private SubscriberClient AccountOf(string id) => node.Node.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse(id));
+    private SubscriberClient AccountOf(string id) => node.Node.Services.GetRequiredService<PimClient>().Operator.Subscriber(SubscriberId.Parse(id));
 
     private async Task<Billing> AddStaffAsync(string name) =>
         new(node.NewAdministrationClient(withToken: false), await Billing.AddTokenAsync(node, name, "operator"));

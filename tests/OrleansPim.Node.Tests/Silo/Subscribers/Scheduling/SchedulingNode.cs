@@ -56,7 +56,7 @@ internal sealed class SchedulingNode : IAsyncDisposable
     public T Service<T>()
         where T : notnull => Running.Node.Services.GetRequiredService<T>();
 
-    public SubscriberClient Subscriber(string name) => Service<PimClient>().Subscriber(SubscriberId.Parse(name));
+    public SubscriberClient Subscriber(string name) => Service<PimClient>().Operator.Subscriber(SubscriberId.Parse(name));
 
     /// <summary>Provisions a subscriber with the address <c>name@example.org</c>, who gets no notices by mail, so that tests can count the others.</summary>
     public async Task<Phone> AddAsync(string name, bool confirms = true)

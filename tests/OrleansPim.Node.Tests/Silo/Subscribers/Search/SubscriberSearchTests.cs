@@ -177,7 +177,7 @@ public sealed class SubscriberSearchTests : IAsyncLifetime
         Service<IHostApplicationLifetime>())
     { Few = 0 };
 
-    private SubscriberClient Subscriber(string id) => Service<PimClient>().Subscriber(SubscriberId.Parse(id));
+    private SubscriberClient Subscriber(string id) => Service<PimClient>().Operator.Subscriber(SubscriberId.Parse(id));
 
     private Task CutOffAsync(int region) =>
         Service<ConfiguredRegions>().Breakable[Service<RegionSet>().Regions[region].Name].InjectAsync(new Fault(FaultKind.Denied), Stop);
