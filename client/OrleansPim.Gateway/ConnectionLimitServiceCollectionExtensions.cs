@@ -2,8 +2,8 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using OrleansPim.Gateway.Limits;
 using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Outbound.Limits;
 
 namespace OrleansPim.Gateway;
 

@@ -19,15 +19,15 @@ using OrleansPim.Gateway.Dav.Sharing;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.JsonApi;
-using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Nextcloud;
 using OrleansPim.Gateway.Photos;
-using OrleansPim.Gateway.Push;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Checks;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.OpenIdConnect;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
+using OrleansPim.Outbound.Mail;
+using OrleansPim.Outbound.Push;
 
 namespace OrleansPim.Gateway;
 

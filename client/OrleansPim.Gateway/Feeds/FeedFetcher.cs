@@ -6,8 +6,8 @@ using OrleansPim.Contracts.Feeds;
 using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Feeds;
-using OrleansPim.Gateway.Outbound;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Outbound.Network;
 
 namespace OrleansPim.Gateway.Feeds;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using OrleansPim.Gateway.Outbound;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Outbound.Network;
 
 namespace OrleansPim.Gateway.Feeds;
 

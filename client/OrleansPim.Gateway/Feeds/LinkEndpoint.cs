@@ -6,10 +6,10 @@ using Microsoft.Net.Http.Headers;
 using OrleansPim.Client.Sharing;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Formats.Feeds;
-using OrleansPim.Gateway.Limits;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Xml;
+using OrleansPim.Outbound.Limits;
 
 namespace OrleansPim.Gateway.Feeds;
 

@@ -4,9 +4,9 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Push;
-using OrleansPim.Gateway.Limits;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Outbound.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Client.Archive;
-using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Outbound.Branding;
 
 namespace OrleansPim.Gateway.JsonApi;
 

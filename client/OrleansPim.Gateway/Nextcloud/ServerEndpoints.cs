@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.Dav.NextcloudFiles;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
+using OrleansPim.Outbound.Branding;
 
 namespace OrleansPim.Gateway.Nextcloud;
 

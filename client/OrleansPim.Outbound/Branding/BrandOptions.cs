@@ -1,7 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Options;
 
-namespace OrleansPim.Gateway.Branding;
+namespace OrleansPim.Outbound.Branding;
 
 /// <summary>Options for the name and look that subscribers see, in the section <c>Pim:Brand</c>. They are validated at startup.</summary>
 public sealed class BrandOptions

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace OrleansPim.Gateway.Branding;
+namespace OrleansPim.Outbound.Branding;
 
 /// <summary>The shades of a brand's colour for one colour scheme. Any colour gives a readable palette. Pure.</summary>
 /// <param name="Main">For links, buttons and focus rings: the colour itself, darkened or lightened only as far as WCAG 2 level AA requires.</param>

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace OrleansPim.Gateway.Limits;
+namespace OrleansPim.Outbound.Limits;
 
 /// <summary>One client of a rate limit: an IPv4 address, or an IPv6 /64 network, in which a host can choose any address.</summary>
 internal readonly record struct ClientAddress

@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Subscribers;
 
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>Sends the mail that subscribers and visitors can cause, within a share for each subscriber and a total for the process.</summary>
 /// <remarks>Each kind has its own counts, so a flood of one kind suppresses no sign-in link or security notice. Thread-safe.</remarks>

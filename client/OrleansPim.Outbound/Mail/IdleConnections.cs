@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using MailKit;
 
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>Keeps SMTP connections open between the mails of a burst, because providers also limit logins. Thread-safe.</summary>
 internal sealed class IdleConnections(TimeProvider time)

@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>
 /// The exception that is thrown when the mail server has not confirmed that it accepted a message. The text states the cause and identifies no person.

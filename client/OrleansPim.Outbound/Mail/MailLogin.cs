@@ -5,7 +5,7 @@ using MailKit;
 using MailKit.Net.Smtp;
 using MailKit.Security;
 
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>Signs in to an SMTP or IMAP server with a password, or with an OAuth token that it renews (RFC 6749 sections 4.4 and 6). Thread-safe.</summary>
 /// <param name="settings">What the names of the settings begin with, such as <c>Pim:Mail:</c>.</param>

@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>Options for signing in to a mail server with OAuth 2.0 instead of a password.</summary>
 public sealed class MailOAuthOptions

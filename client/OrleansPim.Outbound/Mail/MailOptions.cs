@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Options;
 using MimeKit;
 
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>Options for sending mail to subscribers, in the section <c>Pim:Mail</c>. By default, no mail is sent.</summary>
 public sealed class MailOptions

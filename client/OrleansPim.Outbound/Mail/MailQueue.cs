@@ -3,10 +3,10 @@ using System.Threading.Channels;
 using MimeKit;
 using OrleansPim.Client.Checks;
 using OrleansPim.Contracts.Mail;
-using OrleansPim.Gateway.Outbound;
-using OrleansPim.Gateway.Push;
+using OrleansPim.Outbound.Network;
+using OrleansPim.Outbound.Push;
 
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>Sends mail, counts the results, and retries temporary failures in the background for half an hour. This class is thread-safe.</summary>
 /// <remarks>

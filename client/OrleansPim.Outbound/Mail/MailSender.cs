@@ -9,9 +9,9 @@ using Microsoft.Extensions.Options;
 using MimeKit;
 using MimeKit.Utils;
 using OrleansPim.Contracts.Mail;
-using OrleansPim.Gateway.Branding;
+using OrleansPim.Outbound.Branding;
 
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>Sends plain-text mail to a single recipient through the configured mail server. This class is thread-safe.</summary>
 /// <remarks>It never resumes on the caller's context, so it can be called from a grain or a Razor component.</remarks>

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Mail;
-using OrleansPim.Gateway.Branding;
+using OrleansPim.Outbound.Branding;
 
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>Provides extension methods that register the mail sender.</summary>
 public static class MailServiceCollectionExtensions

@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using MailKit.Net.Smtp;
 
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>An SMTP client that refuses a revoked certificate, but not one whose revocation status is unknown.</summary>
 /// <param name="authorities">The only trusted CAs; if empty, those of the system.</param>

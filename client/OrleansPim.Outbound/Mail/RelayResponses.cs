@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using MailKit.Net.Smtp;
 using OrleansPim.Contracts.Mail;
 
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>Classifies a mail server's refusal: whether it concerns the recipient, the mail or the whole service. Pure.</summary>
 internal static partial class RelayResponses

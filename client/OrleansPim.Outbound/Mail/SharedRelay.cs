@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Mail;
 
-namespace OrleansPim.Gateway.Mail;
+namespace OrleansPim.Outbound.Mail;
 
 /// <summary>Calls the cluster's <see cref="IMailRelayGrain"/>, and never throws. Thread-safe.</summary>
 /// <param name="find">Returns the grain; <see langword="null"/> in a host without Orleans, which has no shared limits.</param>

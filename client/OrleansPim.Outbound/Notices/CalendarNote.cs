@@ -4,7 +4,7 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Formats;
 using OrleansPim.Formats.Fields;
 
-namespace OrleansPim.Gateway.Notices;
+namespace OrleansPim.Outbound.Notices;
 
 /// <summary>Builds a calendar entry that carries a message from the service, for a subscriber who cannot be reached by mail.</summary>
 /// <param name="Uid">The entry's UID. It is the same for every attempt, so that retries create no duplicates.</param>

@@ -3,10 +3,10 @@ using NodaTime;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Gateway.Mail;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Mail;
+using OrleansPim.Outbound.Scheduling;
 
-namespace OrleansPim.Gateway.Notices;
+namespace OrleansPim.Outbound.Notices;
 
 /// <summary>Makes one attempt to mail notices; the outbox retries it. A notice about the photo backup that cannot be mailed becomes a calendar entry.</summary>
 /// <remarks>Thread-safe.</remarks>

@@ -4,9 +4,9 @@ using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Formats.Scheduling;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Scheduling;
 
-namespace OrleansPim.Gateway.Notices;
+namespace OrleansPim.Outbound.Notices;
 
 /// <summary>The sentences of notices, for their mail and for the portal. Pure.</summary>
 /// <remarks>Of what other people wrote, a heading has only an address and a plain name. Titles and texts are shown apart from the service's words.</remarks>

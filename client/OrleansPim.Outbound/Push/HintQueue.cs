@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 
-namespace OrleansPim.Gateway.Push;
+namespace OrleansPim.Outbound.Push;
 
 /// <summary>Delays change notifications (hints) briefly to merge those with the same key. Each key has its own lane, so keys do not block each other.</summary>
 /// <remarks>Thread-safe. The queue is in memory only, so waiting hints are lost when the process exits.</remarks>

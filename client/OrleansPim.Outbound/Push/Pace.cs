@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Push;
+namespace OrleansPim.Outbound.Push;
 
 /// <summary>Decides when the next message to one device or host is due. Times are relative to the start of the <see cref="PushPacer"/>.</summary>
 /// <remarks>Not thread-safe.</remarks>

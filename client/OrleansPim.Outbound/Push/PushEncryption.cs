@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using OrleansPim.Contracts.Push;
 
-namespace OrleansPim.Gateway.Push;
+namespace OrleansPim.Outbound.Push;
 
 /// <summary>Encrypts a message for one device, as a single record (RFC 8291 section 3.4, RFC 8188 section 2).</summary>
 internal static class PushEncryption

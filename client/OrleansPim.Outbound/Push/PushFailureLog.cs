@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Push;
+namespace OrleansPim.Outbound.Push;
 
 /// <summary>Logs why push messages fail: each reason once an hour for each host. Thread-safe.</summary>
 internal sealed partial class PushFailureLog(ILogger logger, TimeProvider time)

@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using OrleansPim.Contracts.Push;
 
-namespace OrleansPim.Gateway.Push;
+namespace OrleansPim.Outbound.Push;
 
 /// <summary>One subscriber's VAPID key (RFC 8292) and topics.</summary>
 /// <remarks>

@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Push;
-using OrleansPim.Gateway.Outbound;
+using OrleansPim.Outbound.Network;
 
-namespace OrleansPim.Gateway.Push;
+namespace OrleansPim.Outbound.Push;
 
 /// <summary>Handles the hints of a silo's grains outside any commit: merges, paces, sends, retries, and removes dead registrations.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
@@ -22,6 +22,9 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
     /// <summary>The released name of the meter, which is not the name of this assembly.</summary>
     public const string MeterName = "OrleansPim.Gateway";
 
+    /// <summary>The category of all messages about pushes. Operators name it in their log filters.</summary>
+    public const string LogCategory = "OrleansPim.Gateway.Push";
+
     private const int MaximumFailing = 50_000;
 
     /// <summary>The merge window for hints to a share recipient's grain. It is short, because <see cref="Window"/> is added to it.</summary>
@@ -38,8 +41,9 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
     private readonly PushPacer _pacer;
     private readonly PushFailureLog _failures;
 
-    public PushOutlet(PushSender sender, PimClient client, IOptions<PushOptions> options, IMeterFactory meters, TimeProvider time, ILogger<PushOutlet> logger)
+    public PushOutlet(PushSender sender, PimClient client, IOptions<PushOptions> options, IMeterFactory meters, TimeProvider time, ILoggerFactory loggers)
     {
+        var logger = loggers.CreateLogger(LogCategory);
         (_sender, _client, _time, _logger) = (sender, client, time, logger);
         (_pacer, _failures) = (new PushPacer(options.Value, time), new PushFailureLog(logger, time));
         _messages = new(Window, (_, newer) => newer, (subscriber, registration, stop) => GuardAsync(SendAsync(subscriber, registration, stop), stop), time)

@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Push;
+namespace OrleansPim.Outbound.Push;
 
 /// <summary>Delays push messages so that neither a device's quota nor a push service's rate limit is exceeded.</summary>
 /// <remarks>Thread-safe. A device has at most one message in the line of its host, so a busy device delays no other.</remarks>

@@ -5,13 +5,13 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Push;
-using OrleansPim.Gateway.Outbound;
+using OrleansPim.Outbound.Network;
 
-namespace OrleansPim.Gateway.Push;
+namespace OrleansPim.Outbound.Push;
 
 /// <summary>Sends one message to a push service (RFC 8030 section 5). The message contains only a topic, and no changed data.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
-internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptions> options, TimeProvider time, ILogger<PushSender> logger) : IDisposable
+internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptions> options, TimeProvider time, ILoggerFactory loggers) : IDisposable
 {
     /// <summary>The XML namespace of WebDAV-Push.</summary>
     public const string Namespace = "https://bitfire.at/webdav-push";
@@ -22,6 +22,7 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
     private const int MaximumAtOnce = 1024;
     private const int MaximumAnswerLength = 1024;
 
+    private readonly ILogger _logger = loggers.CreateLogger(PushOutlet.LogCategory);
     private readonly HttpClient _http = NewClient(guard);
     private readonly SemaphoreSlim _places = new(MaximumAtOnce);
 

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Push;
-using OrleansPim.Gateway.Outbound;
+using OrleansPim.Outbound.Network;
 
-namespace OrleansPim.Gateway.Push;
+namespace OrleansPim.Outbound.Push;
 
 /// <summary>Provides extension methods that register the push sender.</summary>
 public static class PushServiceCollectionExtensions

@@ -3,7 +3,7 @@ using System.Text.Unicode;
 using MimeKit;
 using OrleansPim.Contracts.Scheduling;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Collects the calendar files of a forwarded mail: its own, those of attached mails, and those in a <c>winmail.dat</c>. Not thread-safe.</summary>
 internal sealed class CalendarFiles

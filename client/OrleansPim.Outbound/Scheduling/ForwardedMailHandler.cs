@@ -6,9 +6,9 @@ using System.Text.RegularExpressions;
 using MimeKit;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Formats.Fields;
-using OrleansPim.Gateway.Notices;
+using OrleansPim.Outbound.Notices;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Gives the mails for forwarding addresses to their subscribers. Only the token authenticates a mail.</summary>
 internal sealed partial class ForwardedMailHandler(PimClient client, TimeProvider time) : IMailboxHandler

@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Takes a kind of mail in the reply mailbox that is not a guest's response. Every registered handler is asked before a mail counts as one.</summary>
 internal interface IMailboxHandler

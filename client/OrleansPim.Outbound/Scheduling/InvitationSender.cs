@@ -3,10 +3,10 @@ using Microsoft.Extensions.Options;
 using MimeKit;
 using OrleansPim.Contracts.Mail;
 using OrleansPim.Contracts.Scheduling;
-using OrleansPim.Gateway.Mail;
-using OrleansPim.Gateway.Notices;
+using OrleansPim.Outbound.Mail;
+using OrleansPim.Outbound.Notices;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Makes one attempt to send a mail of a subscriber's outbox, if the mail server's shared limits allow it. The outbox retries it.</summary>
 /// <remarks>Thread-safe. It uses one connection at a time, so that the other stays free for account mail such as sign-in links.</remarks>

@@ -5,9 +5,9 @@ using MailKit;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Tests the delivery of an invitation and of its reply for <c>pim mail test</c>, with the senders and addresses of real ones. Thread-safe.</summary>
 /// <remarks>As a handler, it keeps the <see cref="ReplyReader"/> from taking a test's mail, on whichever silo the test runs, and discards it later.</remarks>

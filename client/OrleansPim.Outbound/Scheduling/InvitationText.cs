@@ -3,9 +3,9 @@ using System.Net;
 using System.Text;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Formats.Scheduling;
-using OrleansPim.Gateway.Branding;
+using OrleansPim.Outbound.Branding;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>The subject and the readable parts of a scheduling mail, in the language of the sender's profile. Pure.</summary>
 /// <param name="mail">The mail.</param>

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using System.Globalization;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>The texts of scheduling mails and notices in one language, from the embedded <c>.restext</c> files. Immutable.</summary>
 /// <remarks>The silos write these mails, so they cannot use the vocabulary of the pages.</remarks>

@@ -2,10 +2,10 @@ using System.Text;
 using MimeKit;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Formats.Scheduling;
-using OrleansPim.Gateway.Branding;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Branding;
+using OrleansPim.Outbound.Mail;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Writes the mail for an iTIP message (RFC 6047), in the structure for which Gmail, Outlook and Apple Mail show buttons.</summary>
 /// <remarks>Pure: every attempt has the same bytes.</remarks>

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Windows' code pages, which MimeKit finds only if they are registered for the whole process. Thread-safe.</summary>
 /// <remarks>The XML parser then accepts them too. It reserves memory by counting ASCII characters, so the pages of EBCDIC are left out.</remarks>

@@ -1,7 +1,7 @@
 using MimeKit;
-using OrleansPim.Gateway.Notices;
+using OrleansPim.Outbound.Notices;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>A mail server's report about a mail of the service.</summary>
 /// <param name="HasFailed">Whether the server has given the delivery up.</param>

@@ -3,7 +3,7 @@ using MimeKit;
 using MimeKit.Text;
 using OrleansPim.Contracts.Subscribers;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Reads what the author of a mail wrote, as plain text. Pure.</summary>
 internal static class MailText

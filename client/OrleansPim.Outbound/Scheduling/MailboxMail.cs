@@ -1,6 +1,6 @@
 using MimeKit;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>A mail in the reply mailbox, cut to what can be parsed within bounded memory.</summary>
 /// <param name="Raw">The mail, or its beginning.</param>

@@ -6,7 +6,7 @@ using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Scheduling;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>What a mail in the reply mailbox says. Only a token authenticates it: anybody can write any <c>From</c>.</summary>
 /// <param name="Tokens">The tokens in the recipients' addresses and in the reply's <c>ORGANIZER</c>, the most likely first.</param>

@@ -5,9 +5,9 @@ using MailKit;
 using MailKit.Net.Imap;
 using MailKit.Search;
 using MailKit.Security;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>One IMAP connection to the reply mailbox. Not thread-safe.</summary>
 internal sealed class ReplyMailbox(SchedulingOptions options, MailLogin login) : IDisposable

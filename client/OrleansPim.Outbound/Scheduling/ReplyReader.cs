@@ -1,11 +1,11 @@
 using System.Diagnostics.Metrics;
 using MailKit;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Mail;
-using OrleansPim.Gateway.Outbound;
-using OrleansPim.Gateway.Push;
+using OrleansPim.Outbound.Mail;
+using OrleansPim.Outbound.Network;
+using OrleansPim.Outbound.Push;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Empties the inbox and the junk folder of the reply mailbox in batches. A reply is deleted only after its organizer has committed it.</summary>
 /// <remarks>One batch at a time. A second reader of the mailbox does no harm, because a mail has the same request id for both.</remarks>

@@ -1,7 +1,7 @@
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Formats.Scheduling;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Gives the mails of one batch to their organizers, and decides what becomes of each. It never sends mail.</summary>
 internal sealed class ReplyRecorder(PimClient client, TimeProvider time)

@@ -1,6 +1,6 @@
 using OrleansPim.Formats;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Puts the rule of a series into the words of a mail. Pure.</summary>
 internal static class RuleText

@@ -2,9 +2,9 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Formats.Scheduling;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Options for invitations and replies, in the section <c>Pim:Scheduling</c>. Only silos use them.</summary>
 internal sealed class SchedulingOptions

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace OrleansPim.Gateway.Scheduling;
+namespace OrleansPim.Outbound.Scheduling;
 
 /// <summary>Finds the attachments of a <c>winmail.dat</c> that may have an invitation ([MS-OXTNEF] section 2.1.3), without copying any. Pure.</summary>
 /// <remarks>MimeKit's conversion can allocate a hundred times the file's length. A meeting that exists only as Outlook's properties is not read.</remarks>

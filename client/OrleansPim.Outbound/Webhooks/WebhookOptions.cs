@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Outbound;
+using OrleansPim.Outbound.Network;
 
-namespace OrleansPim.Gateway.Webhooks;
+namespace OrleansPim.Outbound.Webhooks;
 
 /// <summary>Options for the change notifications to the operator's backend, in the section <c>Pim:Webhook</c>.</summary>
 internal sealed class WebhookOptions

@@ -4,10 +4,10 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Outbound;
-using OrleansPim.Gateway.Push;
+using OrleansPim.Outbound.Network;
+using OrleansPim.Outbound.Push;
 
-namespace OrleansPim.Gateway.Webhooks;
+namespace OrleansPim.Outbound.Webhooks;
 
 /// <summary>Posts signed messages to the receiver, and keeps the backoff after a failure. Thread-safe; one for a process.</summary>
 internal sealed partial class WebhookSender : IDisposable

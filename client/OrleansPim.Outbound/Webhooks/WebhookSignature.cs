@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace OrleansPim.Gateway.Webhooks;
+namespace OrleansPim.Outbound.Webhooks;
 
 /// <summary>The symmetric signature scheme of Standard Webhooks 1.0. Pure.</summary>
 internal static class WebhookSignature

@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.Dav.Dispatch;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Devices;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Branding;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Branding;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.SignIn;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Gateway.Feeds;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Feeds;

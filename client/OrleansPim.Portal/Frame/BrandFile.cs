@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Xml;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Branding;
+using OrleansPim.Outbound.Branding;
 
 namespace OrleansPim.Portal.Frame;
 

@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Http.Features;
 using NodaTime;
-using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Pages;
 
 namespace OrleansPim.Portal.Frame;

@@ -1,6 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Branding;
+using OrleansPim.Outbound.Branding;
 using OrleansPim.Pages;
 
 namespace OrleansPim.Portal.Frame;

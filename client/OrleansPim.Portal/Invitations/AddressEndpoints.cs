@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using OrleansPim.Formats.Scheduling;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 using OrleansPim.Portal.Messages;

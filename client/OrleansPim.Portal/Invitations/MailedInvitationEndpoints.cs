@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using NodaTime;
 using OrleansPim.Formats.Fields;
-using OrleansPim.Gateway.Limits;
+using OrleansPim.Outbound.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using ItipMessage = OrleansPim.Formats.Scheduling.ItipMessage;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Options;
 using NodaTime;
-using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 

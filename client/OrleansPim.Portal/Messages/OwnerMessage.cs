@@ -1,5 +1,5 @@
 using NodaTime;
-using OrleansPim.Gateway.Notices;
+using OrleansPim.Outbound.Notices;
 using OrleansPim.Pages;
 
 namespace OrleansPim.Portal.Messages;

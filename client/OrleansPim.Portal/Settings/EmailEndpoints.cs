@@ -1,4 +1,4 @@
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Messages;

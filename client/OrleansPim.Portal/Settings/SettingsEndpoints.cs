@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.JsonApi;
-using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;

@@ -2,9 +2,9 @@ using System.Security.Claims;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
-using OrleansPim.Gateway.Limits;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.OpenIdConnect;
+using OrleansPim.Outbound.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 

@@ -1,4 +1,4 @@
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.SignIn;

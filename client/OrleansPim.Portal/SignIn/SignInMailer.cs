@@ -2,7 +2,7 @@ using System.Net;
 using System.Threading.Channels;
 using NodaTime;
 using OrleansPim.Client.Checks;
-using OrleansPim.Gateway.Limits;
+using OrleansPim.Outbound.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Messages;

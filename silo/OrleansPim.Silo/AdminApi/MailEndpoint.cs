@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Client.Administration;
-using OrleansPim.Gateway.Mail;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Mail;
+using OrleansPim.Outbound.Scheduling;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
 

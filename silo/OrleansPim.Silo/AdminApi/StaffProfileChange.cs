@@ -2,7 +2,7 @@ using NodaTime;
 using OrleansPim.Client;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Replication;
 

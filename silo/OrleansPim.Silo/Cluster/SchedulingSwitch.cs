@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Client.Administration;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Scheduling;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Desk.Customers;

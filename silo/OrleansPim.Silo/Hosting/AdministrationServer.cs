@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Options;
 using OpenTelemetry.Metrics;
 using OrleansPim.Gateway.Requests.Limits;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Scheduling;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.AdminApi;

@@ -1,13 +1,13 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Clustering.Membership;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Branding;
-using OrleansPim.Gateway.Mail;
-using OrleansPim.Gateway.Outbound;
-using OrleansPim.Gateway.Push;
 using OrleansPim.Gateway.Requests.OpenIdConnect;
-using OrleansPim.Gateway.Scheduling;
-using OrleansPim.Gateway.Webhooks;
+using OrleansPim.Outbound.Branding;
+using OrleansPim.Outbound.Mail;
+using OrleansPim.Outbound.Network;
+using OrleansPim.Outbound.Push;
+using OrleansPim.Outbound.Scheduling;
+using OrleansPim.Outbound.Webhooks;
 
 namespace OrleansPim.Silo.Settings;
 

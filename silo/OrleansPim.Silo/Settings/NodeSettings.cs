@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Webhooks;
 using OrleansPim.Grains.Hosting;
+using OrleansPim.Outbound.Webhooks;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.Silo.Settings.Secrets;

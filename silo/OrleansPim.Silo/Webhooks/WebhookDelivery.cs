@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using OrleansPim.Gateway.Webhooks;
+using OrleansPim.Outbound.Webhooks;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Webhooks;

@@ -1,5 +1,5 @@
 using OrleansPim.Clustering.Documents;
-using OrleansPim.Gateway.Webhooks;
+using OrleansPim.Outbound.Webhooks;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;

@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
-using OrleansPim.Gateway.Limits;
 using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Outbound.Limits;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Portal.Items;

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
-using OrleansPim.Gateway.Push;
 using OrleansPim.Gateway.Requests.Xml;
+using OrleansPim.Outbound.Push;
 
 namespace OrleansPim.Gateway.Dav.Push;
 

@@ -6,11 +6,11 @@ using Microsoft.Net.Http.Headers;
 using OrleansPim.Contracts.Push;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
-using OrleansPim.Gateway.Outbound;
-using OrleansPim.Gateway.Push;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 using OrleansPim.Gateway.Requests.Xml;
+using OrleansPim.Outbound.Network;
+using OrleansPim.Outbound.Push;
 
 namespace OrleansPim.Gateway.Dav.Push;
 

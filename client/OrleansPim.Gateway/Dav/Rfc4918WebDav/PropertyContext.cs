@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Branding;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.NextcloudFiles;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Dav.Rfc6578Sync;
 using OrleansPim.Gateway.Dav.Rfc6638Scheduling;
+using OrleansPim.Outbound.Branding;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 

@@ -1,5 +1,5 @@
-using OrleansPim.Gateway.Limits;
-using OrleansPim.Gateway.Outbound;
+using OrleansPim.Outbound.Limits;
+using OrleansPim.Outbound.Network;
 
 namespace OrleansPim.Gateway.Requests.Limits;
 

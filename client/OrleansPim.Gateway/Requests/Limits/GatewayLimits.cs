@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Outbound;
+using OrleansPim.Outbound.Network;
 
 namespace OrleansPim.Gateway.Requests.Limits;
 

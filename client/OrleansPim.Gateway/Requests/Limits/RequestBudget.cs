@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http.Features;
 using OrleansPim.Client.Queries;
-using OrleansPim.Gateway.Limits;
+using OrleansPim.Outbound.Limits;
 
 namespace OrleansPim.Gateway.Requests.Limits;
 

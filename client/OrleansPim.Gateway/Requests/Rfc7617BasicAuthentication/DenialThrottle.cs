@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Limits;
+using OrleansPim.Outbound.Limits;
 
 namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 

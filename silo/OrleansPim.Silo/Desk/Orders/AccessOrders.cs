@@ -2,7 +2,7 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Desk.Frame;

@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Limits;
-using OrleansPim.Gateway.Limits;
+using OrleansPim.Outbound.Limits;
 using OrleansPim.Replication;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Settings;

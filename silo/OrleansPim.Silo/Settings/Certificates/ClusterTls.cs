@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Connections;
 using Orleans.Configuration;
 using Orleans.Connections.Security;
 using OrleansPim.Contracts.Limits;
-using OrleansPim.Gateway.Limits;
+using OrleansPim.Outbound.Limits;
 
 namespace OrleansPim.Silo.Settings.Certificates;
 

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Options;
 using OrleansPim.Clustering.Documents;
 using OrleansPim.Contracts.Mail;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Subscribers.Scheduling;

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Scheduling;
-using OrleansPim.Gateway.Mail;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Mail;
+using OrleansPim.Outbound.Scheduling;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Runtime;
 

@@ -3,8 +3,8 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Notices;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Notices;
+using OrleansPim.Outbound.Scheduling;
 
 namespace OrleansPim.Silo.Subscribers.Scheduling;
 

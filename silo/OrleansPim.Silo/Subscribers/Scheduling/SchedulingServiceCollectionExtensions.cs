@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Scheduling;
-using OrleansPim.Gateway.Notices;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Notices;
+using OrleansPim.Outbound.Scheduling;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Runtime;
 

@@ -1,5 +1,5 @@
-using OrleansPim.Gateway.Webhooks;
 using OrleansPim.Grains.Push;
+using OrleansPim.Outbound.Webhooks;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
-using OrleansPim.Gateway.Mail;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Mail;
+using OrleansPim.Outbound.Scheduling;
 using OrleansPim.Silo.Subscribers.Scheduling;
 using OrleansPim.Tests.Gateway.Mail;
 

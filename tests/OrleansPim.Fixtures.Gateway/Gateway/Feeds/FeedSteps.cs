@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Outbound;
+using OrleansPim.Outbound.Network;
 using OrleansPim.Portal;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Phones;

@@ -3,7 +3,7 @@ using System.Net;
 using System.Threading.Channels;
 using MimeKit;
 using OrleansPim.Clustering.Hosting;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using SmtpServer;
 using SmtpServer.ComponentModel;
 using SmtpServer.Net;

@@ -4,7 +4,7 @@ using OrleansPim.Contracts.Feeds;
 using OrleansPim.Formats;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Gateway.Feeds;
-using OrleansPim.Gateway.Outbound;
+using OrleansPim.Outbound.Network;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Gateway.Feeds;

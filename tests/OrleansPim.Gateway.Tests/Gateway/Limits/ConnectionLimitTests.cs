@@ -4,9 +4,9 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Limits;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Outbound.Limits;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 

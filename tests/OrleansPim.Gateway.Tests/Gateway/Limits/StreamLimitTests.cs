@@ -3,8 +3,8 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.JsonApi;
-using OrleansPim.Gateway.Limits;
 using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Outbound.Limits;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Metering;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Gateway.Mail;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 
 namespace OrleansPim.Tests.Gateway.Mail;
 

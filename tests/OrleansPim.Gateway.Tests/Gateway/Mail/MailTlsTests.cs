@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 
 namespace OrleansPim.Tests.Gateway.Mail;
 

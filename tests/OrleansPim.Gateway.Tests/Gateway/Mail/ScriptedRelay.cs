@@ -5,7 +5,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 
 namespace OrleansPim.Tests.Gateway.Mail;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Outbound;
+using OrleansPim.Outbound.Network;
 using OrleansPim.Tests.Gateway.Feeds;
 
 namespace OrleansPim.Tests.Gateway.Outbound;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Gateway.Push;
+using OrleansPim.Outbound.Push;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Gateway.EndToEnd;
 

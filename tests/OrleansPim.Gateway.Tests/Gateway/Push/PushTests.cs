@@ -10,7 +10,7 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Gateway.Push;
+using OrleansPim.Outbound.Push;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Network;
 using OrleansPim.TestKit.Phones;

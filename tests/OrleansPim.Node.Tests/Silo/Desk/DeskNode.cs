@@ -6,7 +6,7 @@ using OrleansPim.Client;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Browser;

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Configuration;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Gateway.Webhooks;
 using OrleansPim.Grains.Push;
 using OrleansPim.Grains.State;
+using OrleansPim.Outbound.Webhooks;
 using OrleansPim.Replication;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Branding;
-using OrleansPim.Gateway.Mail;
+using OrleansPim.Outbound.Branding;
+using OrleansPim.Outbound.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Tests.Tidy;

@@ -7,7 +7,7 @@ using MimeKit;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Gateway.Branding;
+using OrleansPim.Outbound.Branding;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Browser;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Scheduling;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Browser;

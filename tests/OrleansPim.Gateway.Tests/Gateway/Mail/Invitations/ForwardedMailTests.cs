@@ -1,9 +1,9 @@
 using System.Text;
 using OrleansPim.Contracts.Scheduling;
-using OrleansPim.Gateway.Notices;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Xml;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Notices;
+using OrleansPim.Outbound.Scheduling;
 using static OrleansPim.Tests.Gateway.Mail.ForwardedSamples;
 
 namespace OrleansPim.Tests.Gateway.Mail.Invitations;

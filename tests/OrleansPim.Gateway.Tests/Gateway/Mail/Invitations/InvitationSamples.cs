@@ -3,7 +3,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Formats.Scheduling;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Scheduling;
 
 namespace OrleansPim.Tests.Gateway.Mail.Invitations;
 

@@ -2,8 +2,8 @@ using System.Text;
 using MimeKit;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Formats.Scheduling;
-using OrleansPim.Gateway.Mail;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Mail;
+using OrleansPim.Outbound.Scheduling;
 using OrleansPim.Tests.Tidy;
 using static OrleansPim.Tests.Gateway.Mail.Invitations.InvitationSamples;
 

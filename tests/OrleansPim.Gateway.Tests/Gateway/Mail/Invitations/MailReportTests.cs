@@ -1,5 +1,5 @@
 using System.Text;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Scheduling;
 using static OrleansPim.Tests.Gateway.Mail.Invitations.InvitationSamples;
 
 namespace OrleansPim.Tests.Gateway.Mail.Invitations;

@@ -2,8 +2,8 @@ using System.Text;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Gateway.Notices;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Notices;
+using OrleansPim.Outbound.Scheduling;
 using static OrleansPim.Tests.Gateway.Mail.Invitations.InvitationSamples;
 
 namespace OrleansPim.Tests.Gateway.Mail.Invitations;

@@ -1,6 +1,6 @@
 using System.Text;
 using OrleansPim.Formats.Scheduling;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Scheduling;
 using static OrleansPim.Tests.Gateway.Mail.Invitations.InvitationSamples;
 
 namespace OrleansPim.Tests.Gateway.Mail.Invitations;

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using MimeKit;
 using OrleansPim.Contracts.Scheduling;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Scheduling;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Gateway.Mail;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Scheduling;
-using OrleansPim.Gateway.Mail;
-using OrleansPim.Gateway.Scheduling;
+using OrleansPim.Outbound.Mail;
+using OrleansPim.Outbound.Scheduling;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Mail;

@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Outbound;
+namespace OrleansPim.Outbound.Network;
 
 /// <summary>
 /// Options that restrict connections to URLs supplied by subscribers, in the section <c>Pim:Outbound</c>. By default, only HTTPS to the public internet

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 
-namespace OrleansPim.Gateway.Outbound;
+namespace OrleansPim.Outbound.Network;
 
 /// <summary>Prevents server-side request forgery (SSRF): requests to URLs from subscribers must not reach the operator's network.</summary>
 internal sealed class OutboundGuard(IOptions<OutboundOptions> options)

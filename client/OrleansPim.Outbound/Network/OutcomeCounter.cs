@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace OrleansPim.Gateway.Outbound;
+namespace OrleansPim.Outbound.Network;
 
 /// <summary>A counter with one series for each outcome. All series exist from the start, so that an alert sees the first failure as an increase.</summary>
 /// <remarks>Thread-safe.</remarks>
