@@ -38,6 +38,7 @@ internal sealed class ItemEndpoints(SyncTokenCodec tokens, ItemAnswer answers, C
 
     /// <summary>The body of one item, byte for byte, whole or in parts; of a photo a thumbnail, if a size is given.</summary>
     [SizeParameter]
+    [TextParameter("With size, returns the square in the middle of the photo.", "square", Name = "crop")]
     [HeaderParameter("Range", "The bytes to return, such as bytes=0-1023.")]
     [HeaderParameter("If-Range", "An ETag, with or without quotes. If the item has another one, the whole body is returned.")]
     [HeaderParameter("If-Match", "An ETag, with or without quotes. If the item has another one, the response is 412.")]

@@ -74,11 +74,11 @@ public sealed class JsonDocumentTests(GatewayHost host)
     }
 
     [Fact]
-    public async Task Every_new_route_refuses_an_unknown_parameter()
+    public async Task Every_route_refuses_an_unknown_parameter()
     {
         var phone = await host.NewPhoneAsync();
 
-        foreach (var (method, path, _) in Routes.Where(route => !ReleasedOperations.Split(' ').Contains(NameOf(route.Endpoint))))
+        foreach (var (method, path, _) in Routes)
         {
             var address = phone.Api(path[(Root.Length + 1)..].Replace("{", "", StringComparison.Ordinal).Replace("}", "", StringComparison.Ordinal));
             var answer = await phone.SendAsync(method, $"{address}?colour=red", "{}", Family.Json);
@@ -87,10 +87,10 @@ public sealed class JsonDocumentTests(GatewayHost host)
     }
 
     [Theory]
-    [InlineData("items", "colour=red", 200), InlineData("changes", "_=1&_=2", 200)]
-    [InlineData("items", "start=0&timeZone=UTC", 200), InlineData("items", "fields=name,etag", 200), InlineData("changes", "share=1", 200)]
-    [InlineData("changes", "bodies=maybe", 400), InlineData("changes", "fields=1", 400), InlineData("history", "share=x", 400)]
-    public async Task A_released_route_ignores_every_parameter_that_it_does_not_take(string path, string query, int status)
+    [InlineData("items", "limit=1", 200), InlineData("items", "limit=1&limit=2", 400), InlineData("items", "start=0&timeZone=UTC", 400)]
+    [InlineData("content", "name=absent&size=64&crop=square", 404)]
+    [InlineData("changes", "bodies=maybe", 400), InlineData("changes", "fields=1", 400)]
+    public async Task Route_takes_only_its_own_parameters_and_each_once(string path, string query, int status)
     {
         var phone = await host.NewPhoneAsync();
 
