@@ -48,7 +48,7 @@ internal sealed class AddCommand(CliEnvironment environment)
     private readonly Option<string> _idColumn = new("--id-column") { Description = "The name of the column that contains the ids.", HelpName = "NAME" };
     private readonly Option<string> _encoding = new("--encoding")
     {
-        Description = "The list's character encoding, if it is detected incorrectly.",
+        Description = "The list's character encoding, such as windows-1252, if it is not UTF-8.",
         HelpName = "NAME",
     };
     private readonly Option<bool> _skipsWrong = new("--skip-wrong") { Description = "Skip invalid lines and add the remaining subscribers." };
@@ -135,7 +135,7 @@ internal sealed class AddCommand(CliEnvironment environment)
     private CheckedList Check(ListText text, ParseResult parsed)
     {
         var list = new CheckedList(ListTable.Find(text.Text, parsed.GetValue(_idColumn)));
-        foreach (var line in list.Notes().Prepend(text.Guess).OfType<string>().Concat(list.Mistakes))
+        foreach (var line in list.Notes().Concat(list.Mistakes))
             environment.Error.WriteLine(line);
         if (list.Wrong > 0 && !parsed.GetValue(_skipsWrong))
             throw new CliException(ExitCode.Usage, string.Create(

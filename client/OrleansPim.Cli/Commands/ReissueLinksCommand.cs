@@ -22,7 +22,7 @@ internal sealed class ReissueLinksCommand(CliEnvironment environment)
     private readonly Option<string> _idColumn = new("--id-column") { Description = "The name of the column that contains the ids.", HelpName = "NAME" };
     private readonly Option<string> _encoding = new("--encoding")
     {
-        Description = "The list's character encoding, if it is detected incorrectly.",
+        Description = "The list's character encoding, such as windows-1252, if it is not UTF-8.",
         HelpName = "NAME",
     };
 

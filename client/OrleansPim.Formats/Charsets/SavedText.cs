@@ -4,50 +4,83 @@ using System.Text;
 
 namespace OrleansPim.Formats.Charsets;
 
-/// <summary>Normalizes the encoding and the line endings of text files that other programs saved.</summary>
-internal static class SavedText
+/// <summary>A text file that another program saved, with one byte for each ASCII character and with normal line endings.</summary>
+/// <remarks>It stays in bytes, because a line may be folded within a character, and each value of a vCard 2.1 may name its own encoding.</remarks>
+internal sealed class SavedText : IAsyncDisposable
 {
-    /// <summary>The number of bytes from which a file's encoding and line endings are detected.</summary>
+    /// <summary>The number of bytes from which a file's line endings are detected.</summary>
     private const int StartLength = 4_096;
 
-    /// <summary>The encoding of a UTF-16 file; <see langword="null"/> for any other file.</summary>
-    /// <param name="start">Its first bytes.</param>
-    public static Encoding? FindWide(ReadOnlySpan<byte> start) => start switch
-    {
-        [0xFF, 0xFE, ..] or [not 0, 0, not 0, 0, ..] => Encoding.Unicode,
-        [0xFE, 0xFF, ..] or [0, not 0, 0, not 0, ..] => Encoding.BigEndianUnicode,
-        _ => null,
-    };
+    private const byte Escape = 0x1B;
 
-    /// <summary>Returns a stream that converts UTF-16 to UTF-8 and repairs unusual line endings. Other encodings are not converted.</summary>
+    private readonly byte[] _start;
+    private readonly Encoding? _named;
+
+    private SavedText(Stream file, byte[] start, Encoding? named)
+    {
+        _start = start;
+        _named = named;
+        Bytes = file;
+        Encoding = StrictText.Choose(start, named);
+        if (StrictText.IsWide(Encoding))
+        {
+            start = Encoding.UTF8.GetBytes(StrictText.Show(start, Encoding));
+            Bytes = Encoding.CreateTranscodingStream(file, Encoding, StrictText.Utf8);
+            Encoding = StrictText.Utf8;
+        }
+
+        if (LineEndStream.IsDoubled(start) is { } isDoubled)
+            Bytes = new LineEndStream(Bytes, isDoubled);
+    }
+
+    /// <summary>The text. Reading it throws <see cref="DecoderFallbackException"/> for invalid UTF-16.</summary>
+    public Stream Bytes { get; }
+
+    /// <summary>The encoding of <see cref="Bytes"/>.</summary>
+    public Encoding Encoding { get; }
+
     /// <param name="file">The file. It is read from its current position, and left open.</param>
+    /// <param name="named">Its encoding, unless it has a byte order mark; <see langword="null"/> for UTF-8.</param>
     /// <param name="cancellationToken">Stops the wait for its first bytes.</param>
-    public static async Task<Stream> OpenAsync(Stream file, CancellationToken cancellationToken)
+    public static async Task<SavedText> OpenAsync(Stream file, Encoding? named, CancellationToken cancellationToken)
     {
         var pipe = PipeReader.Create(file, new StreamPipeReaderOptions(leaveOpen: true));
         var read = await pipe.ReadAtLeastAsync(StartLength, cancellationToken).ConfigureAwait(false);
         var start = read.Buffer.Slice(0, Math.Min(StartLength, read.Buffer.Length)).ToArray();
         pipe.AdvanceTo(read.Buffer.Start);
-        var wide = FindWide(start);
-        var text = wide is null ? pipe.AsStream() : Encoding.CreateTranscodingStream(pipe.AsStream(), wide, Encoding.UTF8);
-        return LineEndStream.IsDoubled(wide is null ? start : Encoding.UTF8.GetBytes(wide.GetString(start))) is { } isDoubled ? new LineEndStream(text, isDoubled) : text;
+        return new SavedText(pipe.AsStream(), start, named);
     }
 
-    /// <summary>Converts contacts or events to UTF-8. Each line may be in UTF-8 or in the given legacy character set.</summary>
-    public static byte[] ToUtf8(byte[] body, Encoding old)
+    /// <summary>Converts contacts or events to UTF-8.</summary>
+    /// <exception cref="DecoderFallbackException">They are not in that encoding.</exception>
+    public static byte[] ToUtf8(byte[] body, Encoding encoding)
     {
-        var unfolded = FoldedCharacters.Mend(body);
-        if (LegacyText.IsUtf8(unfolded, old))
+        if (encoding is UTF8Encoding)
+        {
+            // A truncated file may end within a character. Its last line is part of no item.
+            var wholeLines = body.AsSpan(0, body.AsSpan().LastIndexOf((byte)'\n') + 1);
+            _ = StrictText.Utf8.GetCharCount(FoldedCharacters.Mend(wholeLines));
             return body;
+        }
+
+        // ISO-2022 writes all its characters as ASCII, after an escape.
+        if (Ascii.IsValid(body) && !body.AsSpan().Contains(Escape))
+            return body;
+        var unfolded = FoldedCharacters.Mend(body);
         var output = new ArrayBufferWriter<byte>(unfolded.Length + (unfolded.Length / 8));
         foreach (var range in unfolded.Split((byte)'\n'))
         {
             if (unfolded[range].TrimEnd((byte)'\r') is { IsEmpty: false } line)
-                ContentLineWriter.WriteFolded(output, LegacyText.Decode(line.ToArray(), null, old));
+                ContentLineWriter.WriteFolded(output, encoding.GetString(line));
         }
 
         return output.WrittenSpan.ToArray();
     }
+
+    /// <summary>Says why the file cannot be decoded, and which option names its encoding.</summary>
+    public string Explain(string file, string option) => StrictText.Explain(file, _start, _named, option);
+
+    public ValueTask DisposeAsync() => Bytes.DisposeAsync();
 }
 
 /// <summary>A stream that converts unusual line endings (CR CR LF, or a lone CR) to LF.</summary>

@@ -54,7 +54,13 @@ internal static class LineText
     }
 
     // Some programs still use the quoted-printable encoding of vCard 2.1 in cards of a newer version.
-    private static string WrittenOf(ContentLine line) => "QUOTED-PRINTABLE".Equals(line.Parameter("ENCODING"), StringComparison.OrdinalIgnoreCase)
-        ? LegacyText.Decode(LegacyText.Unquote(line.Bytes.ToArray()), line.Parameter("CHARSET"), CodePages.Usual)
-        : line.Value;
+    private static string WrittenOf(ContentLine line)
+    {
+        if (!"QUOTED-PRINTABLE".Equals(line.Parameter("ENCODING"), StringComparison.OrdinalIgnoreCase))
+            return line.Value;
+        var text = StrictText.Show(LegacyText.Unquote(line.Bytes.ToArray()), StrictText.Find(line.Parameter("CHARSET")));
+
+        // A value in an unnamed encoding keeps its escapes, so that an edit of it loses no letter.
+        return text.Contains('\uFFFD', StringComparison.Ordinal) ? line.Value : text;
+    }
 }

@@ -1,5 +1,5 @@
 using System.Text;
-using OrleansPim.Formats.Charsets;
+using System.Text.Unicode;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
@@ -44,12 +44,13 @@ internal static class CalendarFile
 
     /// <summary>The memory that a file takes while it is converted and split, in bytes.</summary>
     /// <param name="file">The file, as it was saved.</param>
-    /// <param name="old">Its character set, where it is not UTF-8.</param>
-    public static long CostOf(ReadOnlyMemory<byte> file, Encoding old)
+    /// <param name="encoding">Its encoding.</param>
+    public static long CostOf(ReadOnlyMemory<byte> file, Encoding encoding)
     {
         // Copies covers the file and its corrected events, and ConvertedCopies also the buffers of a conversion. The other two are in bytes.
         const long Copies = 2, ConvertedCopies = 8, PerComponent = 512, PerZone = 64;
-        var copies = LegacyText.IsUtf8(file.Span, old) && !LegacyLines.Say(file.Span, "VERSION:1.0"u8) ? Copies : ConvertedCopies;
+        var isUtf8 = encoding is UTF8Encoding && Utf8.IsValid(file.Span);
+        var copies = isUtf8 && !LegacyLines.Say(file.Span, "VERSION:1.0"u8) ? Copies : ConvertedCopies;
         var components = Math.Min(Lines(file).Count(line => IsNamed(file[line.Start..line.End], "BEGIN:"u8)), MaximumComponents);
 
         // Each event remembers its TZID parameters. Counting "D=" and "d=" finds every "TZID=", whatever its letter case.

@@ -14,12 +14,14 @@ internal static partial class ForeignCard
     private static readonly string[] Names = ["NICKNAME", "ORG", "EMAIL", "TEL"];
 
     /// <param name="card">The card.</param>
-    /// <param name="old">The character set to assume if the card is not UTF-8.</param>
+    /// <param name="encoding">The encoding of its file; <see langword="null"/> for UTF-8.</param>
     /// <param name="remark">Receives a message if malformed lines were corrected.</param>
     /// <exception cref="ContentFormatException">The bytes are not a vCard.</exception>
-    public static byte[] Mend(byte[] card, Encoding? old = null, Action<string>? remark = null)
+    /// <exception cref="DecoderFallbackException">The card is not in that encoding.</exception>
+    public static byte[] Mend(byte[] card, Encoding? encoding = null, Action<string>? remark = null)
     {
-        var known = LegacyLines.Say(card, "VERSION:2.1"u8) ? Modernize(card, old ?? CodePages.Usual) : SavedText.ToUtf8(card, old ?? CodePages.Usual);
+        encoding ??= StrictText.Utf8;
+        var known = LegacyLines.Say(card, "VERSION:2.1"u8) ? Modernize(card, encoding) : SavedText.ToUtf8(card, encoding);
         if (TryRead(known) is not { } root)
         {
             // If no broken line can be joined, the original is parsed again, so that the exception describes it as it was written.
@@ -49,7 +51,7 @@ internal static partial class ForeignCard
         foreach (var line in root.Lines.Where(line => !IsBlankUid(line)))
         {
             if (IsQuoted(line))
-                ContentLineWriter.WriteFolded(output, Unquote(line));
+                ContentLineWriter.WriteFolded(output, Unquote(line, encoding));
             else if (ForeignDay.Mend(line, isNewer) is { } day)
                 ContentLineWriter.WriteFolded(output, day);
             else
@@ -66,11 +68,12 @@ internal static partial class ForeignCard
     /// <summary>Some backup programs write quoted-printable in version 3.0, which lacks that encoding, so clients would show the escapes.</summary>
     private static bool IsQuoted(ContentLine line) => "QUOTED-PRINTABLE".Equals(line.Parameter("ENCODING"), StringComparison.OrdinalIgnoreCase);
 
-    private static string Unquote(ContentLine line)
+    private static string Unquote(ContentLine line, Encoding encoding)
     {
         // After unfolding, "==" is a soft line break followed by the start of an escape.
+        // Only escapes are still in the file's encoding: characters outside ASCII have been converted to UTF-8.
         var unfolded = Fold().Replace(Encoding.Latin1.GetString(line.Source.Span), string.Empty).Replace("==", "=", StringComparison.Ordinal);
-        using var lines = new LegacyLines(Encoding.Latin1.GetBytes(unfolded));
+        using var lines = new LegacyLines(Encoding.Latin1.GetBytes(unfolded)) { FileEncoding = Ascii.IsValid(line.Source.Span) ? encoding : StrictText.Utf8 };
         return LegacyLine.Read(lines)!;
     }
 
@@ -86,9 +89,9 @@ internal static partial class ForeignCard
         }
     }
 
-    private static byte[] Modernize(byte[] card, Encoding old)
+    private static byte[] Modernize(byte[] card, Encoding encoding)
     {
-        using var lines = new LegacyLines(card) { Old = old };
+        using var lines = new LegacyLines(card) { FileEncoding = encoding };
         var output = new ArrayBufferWriter<byte>(card.Length);
         while (LegacyLine.Read(lines) is { } line)
             ContentLineWriter.WriteFolded(output, line);

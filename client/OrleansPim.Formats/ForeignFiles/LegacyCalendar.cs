@@ -17,20 +17,22 @@ internal static class LegacyCalendar
     private const string Absolute = "yyyyMMdd'T'HHmmss'Z'";
     private static readonly string[] Moments = ["yyyyMMdd'T'HHmmss'Z'", "yyyyMMdd'T'HHmmss"];
 
-    /// <summary>Converts a calendar of version 1.0 to 2.0, and returns any other file unchanged.</summary>
+    /// <summary>Converts a calendar to UTF-8, and one of version 1.0 to 2.0.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="old">The character set to assume if the file is not UTF-8.</param>
+    /// <param name="encoding">Its encoding; <see langword="null"/> for UTF-8.</param>
     /// <exception cref="ContentFormatException">The file is too long, or has a malformed line.</exception>
-    public static byte[] Modernize(byte[] file, Encoding? old = null)
+    /// <exception cref="DecoderFallbackException">The file is not in that encoding.</exception>
+    public static byte[] Modernize(byte[] file, Encoding? encoding = null)
     {
+        encoding ??= StrictText.Utf8;
         if (!LegacyLines.Say(file, "VERSION:1.0"u8))
-            return file;
+            return SavedText.ToUtf8(file, encoding);
         if (file.Length > MaximumLength)
             throw new ContentFormatException($"A calendar of version 1.0 has at most {MaximumLength} bytes.");
 
         // The last line of a truncated file may be incomplete, so it is copied without parsing.
         var end = file.AsSpan().LastIndexOf((byte)'\n') + 1;
-        using var lines = new LegacyLines(file[..end]) { Old = old ?? CodePages.Usual };
+        using var lines = new LegacyLines(file[..end]) { FileEncoding = encoding };
         var output = new ArrayBufferWriter<byte>(file.Length);
         var component = new List<(string Name, string Value, string Line)>();
         while (LegacyLine.Read(lines) is { } line)

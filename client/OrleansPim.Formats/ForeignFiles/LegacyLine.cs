@@ -16,6 +16,7 @@ internal static class LegacyLine
     /// <param name="card">The lines that are left.</param>
     /// <returns>Not folded; <see langword="null"/> at the end.</returns>
     /// <exception cref="ContentFormatException">A line has no name and value.</exception>
+    /// <exception cref="DecoderFallbackException">The property is not in the file's encoding.</exception>
     public static string? Read(LegacyLines card)
     {
         var line = card.Read();
@@ -30,15 +31,15 @@ internal static class LegacyLine
         var colon = line.IndexOf(':', StringComparison.Ordinal);
         if (colon <= 0)
             throw new ContentFormatException("A line of the card has no name and value.");
-        var header = LegacyHeader.Read(LegacyText.Decode(Encoding.Latin1.GetBytes(line[..colon]), null, card.Old));
+        var header = LegacyHeader.Read(card.FileEncoding.GetString(Encoding.Latin1.GetBytes(line[..colon])));
         var value = ReadValue(card, line[(colon + 1)..], header);
         if (header.Name == "VERSION")
             return "VERSION:3.0";
         if (header.IsBase64 && (Texts.Contains(header.Name) || Lists.Contains(header.Name)))
-            return $"{header with { Encoding = string.Empty }}:{Rewrite(header, Encoding.Latin1.GetString(Decode(value)), card.Old)}";
+            return $"{header with { Encoding = string.Empty }}:{Rewrite(header, Encoding.Latin1.GetString(Decode(value)), card.FileEncoding)}";
         return header.IsBase64
             ? $"{header}:{string.Concat(value.Where(character => !char.IsWhiteSpace(character)))}"
-            : $"{header}:{Rewrite(header, value, card.Old)}";
+            : $"{header}:{Rewrite(header, value, card.FileEncoding)}";
     }
 
     /// <summary>Decodes a text that a phone has written in Base64. A value that is not valid Base64 stays as it is.</summary>
@@ -69,7 +70,7 @@ internal static class LegacyLine
         return text.ToString();
     }
 
-    private static string Rewrite(LegacyHeader header, string value, Encoding old)
+    private static string Rewrite(LegacyHeader header, string value, Encoding file)
     {
         var isList = Lists.Contains(header.Name);
 
@@ -77,7 +78,7 @@ internal static class LegacyLine
         if (isList && header.IsQuotedPrintable)
             value = value.Replace("=3B", "=5C=3B", StringComparison.OrdinalIgnoreCase);
         var bytes = Encoding.Latin1.GetBytes(value);
-        var text = LegacyText.Decode(header.IsQuotedPrintable ? LegacyText.Unquote(bytes) : bytes, header.Charset, old);
+        var text = LegacyText.Decode(header.IsQuotedPrintable ? LegacyText.Unquote(bytes) : bytes, header.Charset, file);
         if (isList || Texts.Contains(header.Name))
             text = LegacyText.Escape(text, isList);
         return text.ReplaceLineEndings("\\n");
@@ -138,7 +139,7 @@ internal sealed partial record LegacyHeader(string Name, string Full, string Par
     private static string Quote(string value) => value.AsSpan().ContainsAny(",;:") ? $"\"{value.Replace("\"", string.Empty, StringComparison.Ordinal)}\"" : value;
 
     private static string Unquote(string label, string charset) =>
-        string.Concat(LegacyText.Decode(LegacyText.Unquote(System.Text.Encoding.Latin1.GetBytes(label)), charset, CodePages.Usual).Where(character => !char.IsControl(character)));
+        string.Concat(LegacyText.Decode(LegacyText.Unquote(System.Text.Encoding.Latin1.GetBytes(label)), charset, StrictText.Utf8).Where(character => !char.IsControl(character)));
 
     /// <summary>Android's form of a custom label for a number, if the label is not ASCII.</summary>
     [GeneratedRegex(@"^X-CUSTOM\(CHARSET=([^,()]+),ENCODING=QUOTED-PRINTABLE,(.*)\)$", RegexOptions.IgnoreCase)]
@@ -152,8 +153,8 @@ internal sealed class LegacyLines(byte[] card) : IDisposable
     private readonly StringReader _lines = new(Encoding.Latin1.GetString(card));
     private string? _next;
 
-    /// <summary>The character set to assume if the file is not UTF-8.</summary>
-    public Encoding Old { get; init; } = CodePages.Usual;
+    /// <summary>The encoding of the values that name none.</summary>
+    public Encoding FileEncoding { get; init; } = StrictText.Utf8;
 
     /// <summary>Whether the file has a given line, such as <c>VERSION:2.1</c>. An indented line does not count: it may continue a folded note.</summary>
     public static bool Say(ReadOnlySpan<byte> file, ReadOnlySpan<byte> property)

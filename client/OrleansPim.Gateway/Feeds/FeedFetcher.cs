@@ -3,7 +3,6 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Contracts.Feeds;
-using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Gateway.Requests;
@@ -123,6 +122,7 @@ internal sealed class FeedFetcher : IDisposable
     private static FeedTrouble? TroubleOf(Exception exception) => exception switch
     {
         HttpRefusal or ContentFormatException { IsTooLarge: true } => FeedTrouble.TooLarge,
+        DecoderFallbackException => FeedTrouble.WrongEncoding,
         ContentFormatException or InvalidDataException or InvalidOperationException => FeedTrouble.NoCalendar,
         HttpRequestException or IOException or OperationCanceledException or UriFormatException => FeedTrouble.Unreachable,
 
@@ -135,14 +135,12 @@ internal sealed class FeedFetcher : IDisposable
     {
         if (content.Headers.ContentLength > MaximumLength)
             throw HttpRefusal.TooLarge(MaximumLength);
-        using var whole = new MemoryStream();
-        await using (var limited = new LimitedStream(await content.ReadAsStreamAsync(cancellationToken), MaximumLength))
-        {
-            await using (var text = await SavedText.OpenAsync(limited, cancellationToken))
-                await text.CopyToAsync(whole, cancellationToken);
-        }
+        await using var limited = new LimitedStream(await content.ReadAsStreamAsync(cancellationToken), MaximumLength);
 
-        return OutsideText.Read(whole.ToArray(), content.Headers.NonValidated.TryGetValues("Content-Type", out var type) ? type.ToString() : null);
+        // The parser of HttpClient rejects a header that ends in a semicolon.
+        var header = content.Headers.NonValidated.TryGetValues("Content-Type", out var values) ? values.ToString().TrimEnd(';', ' ') : null;
+        var charset = MediaTypeHeaderValue.TryParse(header, out var type) ? type.CharSet : null;
+        return await OutsideText.ReadAsync(limited, charset, cancellationToken);
     }
 
     /// <returns><see langword="null"/> if a URL is forbidden, or if there are too many redirects.</returns>
@@ -210,6 +208,9 @@ internal enum FeedTrouble
 
     /// <summary>The response is not a calendar, or is truncated.</summary>
     NoCalendar,
+
+    /// <summary>The response is not in the encoding that it names, or names none and is not UTF-8.</summary>
+    WrongEncoding,
 
     /// <summary>The site asks for credentials (401), and the address has none.</summary>
     NoPassword,

@@ -57,16 +57,19 @@ internal sealed class ArchiveImport(
     }
 
     /// <summary>Stores all files that can be stored, and reports the others.</summary>
-    /// <exception cref="HttpRefusal">The archive has too many files, no readable one, or an invalid manifest.</exception>
-    public async Task ImportAsync(FileStream file)
+    /// <param name="file">The archive.</param>
+    /// <param name="nameCharset">The encoding of the names that it does not mark as UTF-8; <see langword="null"/> for UTF-8, as macOS writes them.</param>
+    /// <exception cref="HttpRefusal">The archive has too many files, no readable one, names in another encoding, or an invalid manifest.</exception>
+    public async Task ImportAsync(FileStream file, Encoding? nameCharset)
     {
-        await using var limited = new ArchiveDirectoryLimit(file, ImportLimits.ArchiveDirectoryBytes, KeepDirectory);
-        await using var archive = await TryOpenAsync(limited);
-        limited.IsLifted = true;
         tally.Report?.IsArchive = true;
+        var names = nameCharset ?? StrictText.Utf8;
+        await using var limited = new ArchiveDirectoryLimit(file, ImportLimits.ArchiveDirectoryBytes, KeepDirectory);
+        await using var archive = await TryOpenAsync(limited, names);
+        limited.IsLifted = true;
         if (archive?.Entries.Count > ImportLimits.ArchiveEntries)
             throw HttpRefusal.BadRequest($"An archive is limited to {ImportLimits.ArchiveEntries} files.");
-        await ImportAsync(new ArchiveFiles(archive is null ? await SalvageAsync(file) : [.. archive.Entries.Select(ArchiveEntry.Of)]));
+        await ImportAsync(new ArchiveFiles(archive is null ? await SalvageAsync(file, names) : [.. archive.Entries.Select(ArchiveEntry.Of)]));
 
         // The last contacts still read their pictures from the archive.
         await foreign.FinishAsync();
@@ -75,27 +78,47 @@ internal sealed class ArchiveImport(
     private void KeepDirectory(int length) => memory.Keep((long)ImportMemory.PerDirectoryByte * length);
 
     /// <returns><see langword="null"/> if the archive's directory is missing or damaged.</returns>
-    private async Task<ZipArchive?> TryOpenAsync(Stream file)
+    private async Task<ZipArchive?> TryOpenAsync(Stream file, Encoding names)
     {
         ZipArchive? archive = null;
         try
         {
-            archive = await ZipArchive.CreateAsync(file, ZipArchiveMode.Read, leaveOpen: true, new ArchiveNameEncoding(), call.Cancellation);
+            archive = await ZipArchive.CreateAsync(file, ZipArchiveMode.Read, leaveOpen: true, names, call.Cancellation);
             _ = archive.Entries;
             return archive;
         }
-        catch (InvalidDataException)
+        catch (Exception exception) when (exception is InvalidDataException or DecoderFallbackException)
         {
             if (archive is not null)
                 await archive.DisposeAsync();
+            if (exception is DecoderFallbackException)
+                throw RefuseNames(names);
             return null;
         }
     }
 
-    private async Task<List<ArchiveEntry>> SalvageAsync(FileStream file)
+    private static HttpRefusal RefuseNames(Encoding names) => new(
+        StatusCodes.Status400BadRequest,
+        $"The file names in the archive are not {names.WebName.ToUpperInvariant()}. "
+        + "Choose their encoding with nameCharset=; Windows in Western Europe writes ibm850.")
+    {
+        IsUndecodable = true,
+    };
+
+    private async Task<List<ArchiveEntry>> SalvageAsync(FileStream file, Encoding names)
     {
         const string Reason = "The archive is damaged or incomplete. Only the files before this point could be read. Download it again to import the rest.";
-        var (entries, cutOff) = await new DamagedArchive(file, KeepDirectory, call.Cancellation).ReadAsync();
+        List<ArchiveEntry> entries;
+        string? cutOff;
+        try
+        {
+            (entries, cutOff) = await new DamagedArchive(file, names, KeepDirectory, call.Cancellation).ReadAsync();
+        }
+        catch (DecoderFallbackException)
+        {
+            throw RefuseNames(names);
+        }
+
         if (entries.Count == 0)
             throw HttpRefusal.BadRequest("The archive is damaged or incomplete.");
         var path = ArchiveFiles.Clean(cutOff ?? $"{entries[^1].FullName} …");
@@ -161,6 +184,8 @@ internal sealed class ArchiveImport(
         }
         catch (Exception refusal) when (ImportFailure.IsOfItem(refusal))
         {
+            if (refusal is HttpRefusal { IsUndecodable: true })
+                tally.Report?.Undecodable.Add(() => file.Path);
             refuse(file.Path, ReportedRefusal.Of(file.Path, refusal));
         }
         catch (InvalidDataException)
@@ -196,7 +221,7 @@ internal sealed class ArchiveImport(
                 await photos.ImportAsync(file);
                 break;
             case FileKind.GoogleTasks:
-                await ReadTextAsync(file, async (_, text) =>
+                await ReadTextAsync(file, async text =>
                 {
                     await foreign.ImportGoogleTasksAsync(file.Path, text);
                     return true;
@@ -205,7 +230,7 @@ internal sealed class ArchiveImport(
             case FileKind.Outside:
                 tally.RefuseFile(file.Path, "The path points outside the archive.");
                 break;
-            case FileKind.Table when await ReadTextAsync(file, (census, text) => foreign.TryImportTableAsync(file.Path, census, text)):
+            case FileKind.Table when await ReadTextAsync(file, text => foreign.TryImportTableAsync(file.Path, text)):
                 break;
             case FileKind.OtherProduct:
                 tally.Skip(file.Path, SkipReason.OtherProduct);
@@ -243,19 +268,36 @@ internal sealed class ArchiveImport(
         }
     }
 
-    private Task<bool> ImportForeignAsync(ArchiveFile file, CollectionKind kind) => ReadTextAsync(file, async (census, text) =>
+    private Task<bool> ImportForeignAsync(ArchiveFile file, CollectionKind kind) => ReadTextAsync(file, async text =>
     {
         var target = ArchivePath.Read(file.Path)?.Collection is { } collection && collection.Kind == kind ? collection : (CollectionId?)null;
-        await foreign.ImportAsync(file.Path, kind, target, census, text);
+        await foreign.ImportAsync(file.Path, kind, target, text);
         return true;
     });
 
     /// <summary>Reads a file to its end before it imports it, because damage shows only in the checksum of the whole file.</summary>
-    private async Task<bool> ReadTextAsync(ArchiveFile file, Func<CodePageCensus, Stream, Task<bool>> import)
+    private async Task<bool> ReadTextAsync(ArchiveFile file, Func<Stream, Task<bool>> import)
     {
-        var census = await file.ReadTextAsync(
-            ImportLimits.ArchiveBytes, null, text => CodePageCensus.TakeAsync(text, call.Cancellation), call.Cancellation);
-        return await file.ReadTextAsync(ImportLimits.ArchiveBytes, null, text => import(census, text), call.Cancellation);
+        await file.ReadTextAsync(ImportLimits.ArchiveBytes, null, text => CheckAsync(file.Path, text), call.Cancellation);
+        return await file.ReadTextAsync(ImportLimits.ArchiveBytes, null, import, call.Cancellation);
+    }
+
+    private async Task<bool> CheckAsync(string path, Stream text)
+    {
+        try
+        {
+            if (ForeignImport.KindOf(path) == CollectionKind.AddressBook)
+                await foreign.CheckCardsAsync(path, text);
+        }
+        catch (HttpRefusal refusal) when (refusal.IsUndecodable)
+        {
+            // Damage also makes bytes invalid, and is then the cause to report.
+            await text.CopyToAsync(Stream.Null, call.Cancellation);
+            throw;
+        }
+
+        await text.CopyToAsync(Stream.Null, call.Cancellation);
+        return true;
     }
 
     /// <summary>Creates a collection. A refusal is reported, and the import continues.</summary>

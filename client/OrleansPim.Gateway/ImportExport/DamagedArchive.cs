@@ -1,16 +1,17 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
+using System.Text;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Finds the files of a ZIP archive without its directory, which is at the end and so is the first thing that a truncated download lacks.</summary>
 /// <remarks>Reads the local headers (APPNOTE.TXT 4.3.7 and 4.3.9) in one pass. Checksums are verified later, as for any archive. Not thread-safe.</remarks>
-internal sealed class DamagedArchive(FileStream file, Action<int> reserve, CancellationToken cancellationToken)
+internal sealed class DamagedArchive(FileStream file, Encoding unmarked, Action<int> reserve, CancellationToken cancellationToken)
 {
     private const uint HeaderSignature = 0x04034b50, DescriptorSignature = 0x08074b50;
     private const int HeaderLength = 30, DescriptorLength = 24, SignatureLength = 4;
-    private const ushort EncryptedFlag = 1, DescriptorFlag = 8, Stored = 0, Deflated = 8;
+    private const ushort EncryptedFlag = 1, DescriptorFlag = 8, Utf8Flag = 0x800, Stored = 0, Deflated = 8;
 
     private readonly byte[] _window = new byte[128 * 1024];
     private readonly long _length = file.Length;
@@ -20,7 +21,7 @@ internal sealed class DamagedArchive(FileStream file, Action<int> reserve, Cance
     /// <exception cref="HttpRefusal">The archive has too many files or too long names.</exception>
     public async Task<(List<ArchiveEntry> Entries, string? CutOff)> ReadAsync()
     {
-        var (entries, names, encoding) = (new List<ArchiveEntry>(), 0L, new ArchiveNameEncoding());
+        var (entries, names) = (new List<ArchiveEntry>(), 0L);
         for (var position = 0L; await FindAsync(HeaderSignature, position) is { } start;)
         {
             // Offsets in a local header: 6 flags, 8 method, 14 CRC, 18 compressed size, 22 size, 26 name length, 28 length of the extra field.
@@ -30,6 +31,7 @@ internal sealed class DamagedArchive(FileStream file, Action<int> reserve, Cance
             if (entries.Count == ImportLimits.ArchiveEntries || (names += nameLength) > ImportLimits.ArchiveDirectoryBytes)
                 throw HttpRefusal.BadRequest($"An archive is limited to {ImportLimits.ArchiveEntries} files, and its directory to 64 MiB.");
             reserve(HeaderLength + nameLength);
+            var encoding = (ShortAt(header, 6) & Utf8Flag) != 0 ? Encoding.UTF8 : unmarked;
             var name = encoding.GetString((await PeekAsync(start + HeaderLength, nameLength)).Span);
             var data = start + HeaderLength + nameLength + extraLength;
             var fromHeader = SizesOf(header, (await PeekAsync(data - extraLength, extraLength)).Span);

@@ -1,7 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Options;
 using NodaTime;
-using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Photos;
@@ -13,9 +12,12 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <summary>How a file is to be imported.</summary>
 /// <param name="Replaces">Whether existing items are replaced instead of kept.</param>
 /// <param name="IsPreview">Whether this is a dry run, which only reports what would be stored.</param>
-/// <param name="Charset">In which character set files are saved that are not in UTF-8; <see langword="null"/> to guess.</param>
+/// <param name="Charset">The encoding of all third-party text files without a byte order mark; <see langword="null"/> for UTF-8.</param>
 internal sealed record ImportChoices(bool Replaces, bool IsPreview, Encoding? Charset)
 {
+    /// <summary>The encoding of the names in an archive that does not mark them as UTF-8; <see langword="null"/> for UTF-8 all the same.</summary>
+    public Encoding? NameCharset { get; init; }
+
     /// <summary>The address book for contacts whose file names none.</summary>
     public CollectionId Book { get; init; } = CollectionId.Contacts;
 
@@ -47,7 +49,7 @@ internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, Gat
     /// <param name="call">The subscriber and the device that import.</param>
     /// <param name="file">The file.</param>
     /// <param name="choices">The options.</param>
-    /// <param name="report">Collects details for the subscriber.</param>
+    /// <param name="report">Collects details for the subscriber. It is told of a wrong encoding, which is otherwise thrown.</param>
     /// <exception cref="HttpRefusal">The file's format is not supported; or 429 or 503: there is no memory for it.</exception>
     public async Task<ImportResultModel> ImportAsync(ImportCall call, FileStream file, ImportChoices choices, ImportReport? report = null)
     {
@@ -64,14 +66,23 @@ internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, Gat
         var photoReader = new ContactPhotoReader(call, tally, thumbnails, options.Value);
         var contacts = new ContactImport(call, collections, batch, differences, tally, rereads, photoReader, options.Value, choices);
         var foreign = new ForeignImport(
-            call, new ForeignReader(call, tally, memory, options.Value, choices.Zone, time), contacts,
+            new ForeignReader(call, tally, memory, options.Value, choices, time), contacts,
             new EventImport(call, collections, batch, tally, rereads, choices), tally, allowance, memory, options.Value, choices);
         var start = await ReadStartAsync(file, call.Cancellation);
         var parts = new ArchiveParts(logFiles, memory, time);
-        if (IsArchive(start))
-            await new ArchiveImport(call, collections, batch, foreign, parts, tally, allowance, memory, options.Value).ImportAsync(file);
-        else
-            await ImportTextAsync(foreign, file, start, call.Cancellation);
+        var archives = new ArchiveImport(call, collections, batch, foreign, parts, tally, allowance, memory, options.Value);
+        try
+        {
+            if (IsArchive(start))
+                await archives.ImportAsync(file, choices.NameCharset);
+            else
+                await ImportTextAsync(foreign, file, start, choices.Charset, call.Cancellation);
+        }
+        catch (HttpRefusal refusal) when (refusal.IsUndecodable && report is not null)
+        {
+            report.IsUndecodable = true;
+            return tally.Result;
+        }
 
         // An import that needs only this last commit cannot be left incomplete, so it needs no progress marker.
         call.Progress.Marker = null;
@@ -89,33 +100,35 @@ internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, Gat
 
     private static bool IsArchive(byte[] start) => start is [(byte)'P', (byte)'K', ..];
 
-    private static async Task ImportTextAsync(ForeignImport foreign, FileStream file, byte[] start, CancellationToken cancellationToken)
+    private static async Task ImportTextAsync(ForeignImport foreign, FileStream file, byte[] start, Encoding? named, CancellationToken cancellationToken)
     {
-        if (await ForeignImport.KindOfAsync(file, cancellationToken) is { } kind)
-            await foreign.ImportAsync(ForeignImport.WholeBody, kind, null, await CountAsync(file, cancellationToken), file);
+        if (await ForeignImport.KindOfAsync(file, named, cancellationToken) is { } kind)
+            await ImportItemsAsync(foreign, file, kind);
         else if (GoogleTasks.IsStart(start))
             await foreign.ImportGoogleTasksAsync(ForeignImport.WholeBody, file);
         else
-            await ImportTableAsync(foreign, file, cancellationToken);
+            await ImportTableAsync(foreign, file);
         await foreign.FinishAsync();
     }
 
-    private static async Task ImportTableAsync(ForeignImport foreign, FileStream file, CancellationToken cancellationToken)
+    private static async Task ImportTableAsync(ForeignImport foreign, FileStream file)
     {
-        if (!await foreign.TryImportTableAsync(ForeignImport.WholeBody, await CountAsync(file, cancellationToken), file))
+        if (!await foreign.TryImportTableAsync(ForeignImport.WholeBody, file))
         {
             throw HttpRefusal.BadRequest(
                 "Unsupported file format. Import contacts (.vcf), a calendar (.ics, .vcs), a table (.csv) with a header row such as Name, E-mail and Phone, "
                 + "Google's Tasks.json, or an archive (.zip) of such files and photos. "
-                + "Programs that export address books as LDIF can also export them as vCard or CSV.");
+                + "Programs that export address books as LDIF can also export them as vCard or CSV. "
+                + "UTF-16 without a byte order mark needs charset=utf-16.");
         }
     }
 
-    private static async Task<CodePageCensus> CountAsync(FileStream file, CancellationToken cancellationToken)
+    private static async Task ImportItemsAsync(ForeignImport foreign, FileStream file, CollectionKind kind)
     {
-        var census = await CodePageCensus.TakeAsync(file, cancellationToken);
+        if (kind == CollectionKind.AddressBook)
+            await foreign.CheckCardsAsync(ForeignImport.WholeBody, file);
         file.Position = 0;
-        return census;
+        await foreign.ImportAsync(ForeignImport.WholeBody, kind, null, file);
     }
 
     private static async Task<byte[]> ReadStartAsync(FileStream file, CancellationToken cancellationToken)

@@ -8,7 +8,7 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <summary>Stores what the files of other programs hold: a whole address book or calendar in one file becomes an item for each contact, event and task.</summary>
 /// <remarks>An item that cannot be stored is reported with its position in the file and its name, and the import continues.</remarks>
 internal sealed class ForeignImport(
-    ImportCall call, ForeignReader reader, ContactImport contacts, EventImport events, ImportTally tally, ImportAllowance allowance, ImportMemory memory,
+    ForeignReader reader, ContactImport contacts, EventImport events, ImportTally tally, ImportAllowance allowance, ImportMemory memory,
     GatewayOptions options, ImportChoices choices)
 {
     /// <summary>What reports call a file that is not part of an archive.</summary>
@@ -30,35 +30,39 @@ internal sealed class ForeignImport(
     };
 
     /// <summary>The kind of items that a file's first bytes indicate; <see langword="null"/> unless it is a vCard or calendar file.</summary>
-    public static async Task<CollectionKind?> KindOfAsync(Stream file, CancellationToken cancellationToken)
+    public static async Task<CollectionKind?> KindOfAsync(Stream file, Encoding? named, CancellationToken cancellationToken)
     {
         const int StartLength = 128;
         var start = new byte[StartLength];
         var length = await file.ReadAtLeastAsync(start, StartLength, throwOnEndOfStream: false, cancellationToken);
         file.Position = 0;
-        var text = (SavedText.FindWide(start) ?? Encoding.UTF8).GetString(start, 0, length).TrimStart('\uFEFF', ' ', '\t', '\r', '\n');
+        var text = StrictText.Show(start.AsSpan(0, length), StrictText.Choose(start, named)).TrimStart('\uFEFF', ' ', '\t', '\r', '\n');
         return text.StartsWith("BEGIN:VCARD", StringComparison.OrdinalIgnoreCase) ? CollectionKind.AddressBook
             : text.StartsWith("BEGIN:VCALENDAR", StringComparison.OrdinalIgnoreCase) ? CollectionKind.Calendar
             : null;
     }
 
+    /// <summary>Refuses a vCard file with a card in another encoding. Unlike other files, it is stored while it is read, so this comes first.</summary>
+    /// <exception cref="HttpRefusal">It is not in the expected encoding.</exception>
+    public Task CheckCardsAsync(string path, Stream file) => DecodeAsync(path, file, async text =>
+    {
+        await reader.CheckCardsAsync(text, allowance.Objects);
+        return true;
+    });
+
     /// <summary>Stores all that a file holds.</summary>
     /// <param name="path">What to call the file.</param>
     /// <param name="kind">What it holds.</param>
     /// <param name="target">Where to; <see langword="null"/> for the collections that the choices or the file name.</param>
-    /// <param name="census">Statistics of its bytes that are not UTF-8, for guessing the character set.</param>
     /// <param name="file">The file.</param>
-    /// <exception cref="HttpRefusal">It holds nothing of the kind, or is too long.</exception>
-    public async Task ImportAsync(string path, CollectionKind kind, CollectionId? target, CodePageCensus census, Stream file)
+    /// <exception cref="HttpRefusal">It holds nothing of the kind, is too long, or is not in the expected encoding.</exception>
+    public Task ImportAsync(string path, CollectionKind kind, CollectionId? target, Stream file) => DecodeAsync(path, file, async text =>
     {
-        var old = FindCharset(path, census);
-        await using (var text = await SavedText.OpenAsync(file, call.Cancellation))
-        {
-            await ImportAsync(path, kind, target, kind == CollectionKind.AddressBook
-                ? reader.ReadCardsAsync(text, old, tally.Note)
-                : reader.ReadCalendarAsync(path == WholeBody ? null : path, text, old));
-        }
-    }
+        await ImportAsync(path, kind, target, kind == CollectionKind.AddressBook
+            ? reader.ReadCardsAsync(text, tally.Note)
+            : reader.ReadCalendarAsync(path == WholeBody ? null : path, text));
+        return true;
+    });
 
     /// <summary>Stores the task lists of Google Takeout.</summary>
     /// <exception cref="HttpRefusal">The file is too long, or malformed before its first task.</exception>
@@ -70,37 +74,31 @@ internal sealed class ForeignImport(
 
     /// <summary>Stores the contacts of a table.</summary>
     /// <param name="path">What to call the file.</param>
-    /// <param name="census">Statistics of its bytes that are not UTF-8, for guessing the character set.</param>
     /// <param name="file">The file.</param>
     /// <returns>Whether it is such a table.</returns>
-    /// <exception cref="HttpRefusal">It holds no contacts, or is too long.</exception>
-    public async Task<bool> TryImportTableAsync(string path, CodePageCensus census, Stream file)
+    /// <exception cref="HttpRefusal">It holds no contacts, is too long, or is not in the expected encoding.</exception>
+    public Task<bool> TryImportTableAsync(string path, Stream file) => DecodeAsync(path, file, async text =>
     {
-        await using (var text = await SavedText.OpenAsync(file, call.Cancellation))
-        {
-            var old = census.Strays == 0 ? CodePages.Usual : choices.Charset ?? CodePages.Guess(census);
-            if (await reader.FindTableAsync(text, old) is not { } table)
-                return false;
-            FindCharset(path, census);
-            await ImportAsync(path, CollectionKind.AddressBook, null, ForeignReader.ReadTable(table).ToAsyncEnumerable());
-            if (table.FindShortened() is { } number)
-                tally.Note(
-                    $"A spreadsheet dropped digits from phone numbers such as {number}. "
-                    + "Save the column as text and import the file again.", new ImportRemark("shortened", number));
-            if (table.FindShort() is { } last)
-                tally.Note(
-                    $"The last row, {ForeignName.Of(last)}, ends before the last column. "
-                    + "If the file is truncated, undo the import before you import the complete file.", new ImportRemark("short-row", ForeignName.Of(last)));
-            if (table.SkippedTotal is { } total)
-                tally.Note($"The row \"{total}\" was skipped, because it is a row of totals.", null);
-            var unknown = table.FindUnknown();
-            if (unknown.Count > 0)
-                tally.Note(
-                    $"Columns with unrecognized names were skipped: {string.Join(", ", unknown)}.",
-                    new ImportRemark("columns", string.Join(", ", unknown)));
-            return true;
-        }
-    }
+        if (await reader.FindTableAsync(text) is not { } table)
+            return false;
+        await ImportAsync(path, CollectionKind.AddressBook, null, ForeignReader.ReadTable(table).ToAsyncEnumerable());
+        if (table.FindShortened() is { } number)
+            tally.Note(
+                $"A spreadsheet dropped digits from phone numbers such as {number}. "
+                + "Save the column as text and import the file again.", new ImportRemark("shortened", number));
+        if (table.FindShort() is { } last)
+            tally.Note(
+                $"The last row, {ForeignName.Of(last)}, ends before the last column. "
+                + "If the file is truncated, undo the import before you import the complete file.", new ImportRemark("short-row", ForeignName.Of(last)));
+        if (table.SkippedTotal is { } total)
+            tally.Note($"The row \"{total}\" was skipped, because it is a row of totals.", null);
+        var unknown = table.FindUnknown();
+        if (unknown.Count > 0)
+            tally.Note(
+                $"Columns with unrecognized names were skipped: {string.Join(", ", unknown)}.",
+                new ImportRemark("columns", string.Join(", ", unknown)));
+        return true;
+    });
 
     /// <summary>Stores the deferred contacts that refer to others, now that those are stored, and completes the report.</summary>
     public async Task FinishAsync()
@@ -119,23 +117,18 @@ internal sealed class ForeignImport(
         return new ItemName((ItemName.IsValidForNew(uid + extension) ? uid : ForeignUid.Of(Encoding.UTF8.GetBytes(uid))) + extension);
     }
 
-    /// <summary>Chooses the character set of text that is not UTF-8. A guess may be wrong, so the report shows a sample and the next best reading.</summary>
-    private Encoding FindCharset(string path, CodePageCensus census)
+    private async Task<bool> DecodeAsync(string path, Stream file, Func<SavedText, Task<bool>> read)
     {
-        if (census.Strays == 0)
-            return CodePages.Usual;
-        Encoding? rival = null;
-        var old = choices.Charset ?? CodePages.Guess(census, out rival);
-        var sample = LegacyText.Decode(census.Word.ToArray(), null, old).Trim();
-        tally.Report?.Charset ??= (old.WebName, sample);
-        if (choices.Charset is not null)
-            return old;
-        var word = census.Words.FirstOrDefault(word => rival is not null && old.GetString(word) != rival.GetString(word));
-        var other = word is null ? string.Empty : $" In {rival!.WebName}, \"{old.GetString(word)}\" would be \"{rival.GetString(word)}\".";
-        tally.Note(
-            $"The text in {path} is not UTF-8. "
-            + $"It was read as {old.WebName}, as in \"{sample}\".{other} If that is wrong, undo the import and specify the encoding with charset=.", null);
-        return old;
+        await using var text = await reader.OpenAsync(file);
+        try
+        {
+            return await read(text);
+        }
+        catch (DecoderFallbackException)
+        {
+            var reason = text.Explain(path == WholeBody ? "The file" : path, "charset=");
+            throw new HttpRefusal(StatusCodes.Status400BadRequest, reason) { IsUndecodable = true };
+        }
     }
 
     private async Task ImportAsync(string path, CollectionKind kind, CollectionId? target, IAsyncEnumerable<ForeignObject> objects)
@@ -200,7 +193,7 @@ internal sealed class ForeignImport(
         }
         catch (Exception refusal) when (ImportFailure.IsOfItem(refusal) || refusal is ContentFormatException)
         {
-            var name = ForeignName.Of(read.Source);
+            var name = ForeignName.Of(read.Source, read.Encoding);
             tally.Refuse(name.Length > 0 ? $"{path}, {name}" : path, ReportedRefusal.Of(name.Trim('"'), refusal));
         }
     }

@@ -1,5 +1,4 @@
 using System.Text;
-using NodaTime;
 using OrleansPim.Formats.Charsets;
 using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Fields;
@@ -9,28 +8,50 @@ using OrleansPim.Gateway.Requests;
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Splits the files of other programs into contacts, events and tasks.</summary>
-internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMemory memory, GatewayOptions options, DateTimeZone? zone, TimeProvider time)
+internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMemory memory, GatewayOptions options, ImportChoices choices, TimeProvider time)
 {
+    public Task<SavedText> OpenAsync(Stream file) => SavedText.OpenAsync(file, choices.Charset, call.Cancellation);
+
     /// <summary>A malformed card throws only from its own <see cref="ForeignObject.Mend"/>, so the others can be read.</summary>
-    public async IAsyncEnumerable<ForeignObject> ReadCardsAsync(Stream file, Encoding old, Action<string>? remark)
+    public async IAsyncEnumerable<ForeignObject> ReadCardsAsync(SavedText file, Action<string>? remark)
     {
-        var cards = new CardFileReader(file, options.MaximumItemLength);
+        var cards = new CardFileReader(file.Bytes, options.MaximumItemLength);
         while (await cards.ReadAsync(call.Cancellation) is { } read)
         {
             if (cards.IsCutOff)
-                throw CutOffFile.Refusal(read);
+                throw CutOffFile.Refusal(read, file.Encoding);
             byte[] card = cards.IsFollowed ? [.. read, .. "\r\nEND:VCARD\r\n"u8] : read;
             yield return new ForeignObject(
-                card, cards.IsTooLong ? () => throw HttpRefusal.TooLarge(options.MaximumItemLength) : () => ForeignCard.Mend(card, old, remark));
+                card, cards.IsTooLong ? () => throw HttpRefusal.TooLarge(options.MaximumItemLength) : () => ForeignCard.Mend(card, file.Encoding, remark))
+            {
+                Encoding = file.Encoding,
+            };
+        }
+    }
+
+    /// <summary>Decodes the cards of a file without keeping them. Other faults are reported when the file is imported.</summary>
+    /// <exception cref="DecoderFallbackException">A card is not in the file's encoding.</exception>
+    public async Task CheckCardsAsync(SavedText file, int maximumCount)
+    {
+        try
+        {
+            await foreach (var contact in ReadCardsAsync(file, null).Take(maximumCount))
+            {
+                memory.ReserveItem(contact.Source);
+                _ = TryMend(contact);
+            }
+        }
+        catch (ContentFormatException)
+        {
+            // The import ends at the same place.
         }
     }
 
     /// <param name="path">The path in an archive; <see langword="null"/> for a file that came alone.</param>
     /// <param name="file">The text.</param>
-    /// <param name="old">Its character set, where it is not UTF-8.</param>
-    public async IAsyncEnumerable<ForeignObject> ReadCalendarAsync(string? path, Stream file, Encoding old)
+    public async IAsyncEnumerable<ForeignObject> ReadCalendarAsync(string? path, SavedText file)
     {
-        var text = SavedText.ToUtf8(LegacyCalendar.Modernize(await ReadAllAsync(file, bytes => CalendarFile.CostOf(bytes, old)), old), old);
+        var text = LegacyCalendar.Modernize(await ReadAllAsync(file.Bytes, bytes => CalendarFile.CostOf(bytes, file.Encoding)), file.Encoding);
         var method = EventMessage.MethodOf(text);
         var fallback = path is null ? null : NameOfFile(path, text);
         var counter = path is null || TakeoutLayout.FoldersOf(path) is null ? 0 : TakeoutLayout.SplitCounter(Path.GetFileNameWithoutExtension(path)).Counter;
@@ -44,7 +65,7 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMe
     public async IAsyncEnumerable<ForeignObject> ReadGoogleTasksAsync(string path, Stream file)
     {
         var (text, merged) = (await ReadAllAsync(file, bytes => GoogleTasks.CostOf(bytes.Length)), 0);
-        foreach (var task in GoogleTasks.Read(text, time.GetUtcNow(), ReportLostRepetition, zone))
+        foreach (var task in GoogleTasks.Read(text, time.GetUtcNow(), ReportLostRepetition, choices.Zone))
         {
             var source = task.Body ?? Encoding.UTF8.GetBytes($"SUMMARY:{LineText.Escape(task.Title)}");
             if (task.IsMerged)
@@ -74,8 +95,19 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMe
     }
 
     /// <returns><see langword="null"/> if the text is not a table of contacts.</returns>
-    public async Task<ContactTable?> FindTableAsync(Stream text, Encoding old) =>
-        ContactTable.Find(LegacyText.Decode(await ReadAllAsync(text, bytes => ContactTable.CostOf(bytes.Length)), null, old).TrimStart('\uFEFF'));
+    public async Task<ContactTable?> FindTableAsync(SavedText file)
+    {
+        var bytes = await ReadAllAsync(file.Bytes, all => ContactTable.CostOf(all.Length));
+        try
+        {
+            return ContactTable.Find(StrictText.Read(bytes, file.Encoding));
+        }
+        catch (DecoderFallbackException) when (bytes.AsSpan().Contains((byte)0))
+        {
+            // No choice of an encoding makes a table of a picture.
+            return null;
+        }
+    }
 
     /// <summary>Passes each readable contact of a file to a caller that only looks ahead. Faults are reported when the file is imported.</summary>
     public async Task PeekContactsAsync(ArchiveFile file, Action<VCard> found)
@@ -84,7 +116,8 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMe
         {
             await file.ReadTextAsync(ImportLimits.ArchiveBytes, null, PeekAsync, call.Cancellation);
         }
-        catch (Exception exception) when (exception is HttpRefusal or ContentFormatException or InvalidDataException && !ImportMemory.IsRefusal(exception))
+        catch (Exception exception) when (
+            exception is HttpRefusal or ContentFormatException or InvalidDataException or DecoderFallbackException && !ImportMemory.IsRefusal(exception))
         {
             // The contacts before the fault have been passed on.
         }
@@ -93,9 +126,9 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMe
 
         async Task<bool> PeekAsync(Stream bytes)
         {
-            await using var text = await SavedText.OpenAsync(bytes, call.Cancellation);
-            var contacts = ForeignImport.KindOf(file.Path) is not null ? ReadCardsAsync(text, CodePages.Usual, null)
-                : (await FindTableAsync(text, CodePages.Usual) is { } table ? ReadTable(table) : []).ToAsyncEnumerable();
+            await using var text = await OpenAsync(bytes);
+            var contacts = ForeignImport.KindOf(file.Path) is not null ? ReadCardsAsync(text, null)
+                : (await FindTableAsync(text) is { } table ? ReadTable(table) : []).ToAsyncEnumerable();
             await foreach (var contact in contacts)
             {
                 memory.ReserveItem(contact.Source);
@@ -112,6 +145,18 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMe
         try
         {
             return VCard.Read(contact.Mend());
+        }
+        catch (Exception exception) when (exception is HttpRefusal or ContentFormatException)
+        {
+            return null;
+        }
+    }
+
+    private static byte[]? TryMend(ForeignObject contact)
+    {
+        try
+        {
+            return contact.Mend();
         }
         catch (Exception exception) when (exception is HttpRefusal or ContentFormatException)
         {
@@ -139,6 +184,9 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMe
 /// <param name="Mend">Converts it to a body that can be stored.</param>
 internal readonly record struct ForeignObject(byte[] Source, Func<byte[]> Mend)
 {
+    /// <summary>The encoding of <see cref="Source"/>; <see langword="null"/> for UTF-8.</summary>
+    public Encoding? Encoding { get; init; }
+
     /// <summary>The method of a scheduling message; <see langword="null"/> for an export.</summary>
     public string? Method { get; init; }
 

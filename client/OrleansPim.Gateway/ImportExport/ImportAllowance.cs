@@ -14,6 +14,9 @@ internal sealed class ImportAllowance(long archiveLength)
     private long _bytes;
     private int _objects = ImportLimits.ForeignObjects;
 
+    /// <summary>How many more contacts, events and tasks may be read.</summary>
+    public int Objects => Math.Max(0, _objects);
+
     /// <summary>Deducts decompressed bytes.</summary>
     /// <exception cref="HttpRefusal">The byte limit is exceeded.</exception>
     public void TakeBytes(int count)

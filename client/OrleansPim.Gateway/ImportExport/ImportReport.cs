@@ -114,8 +114,11 @@ internal sealed class ImportReport
     /// <summary>The number of importable items by component. Photos are counted under the empty string.</summary>
     public SortedDictionary<string, int> Found { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The character set that was used for text that is not UTF-8, and a sample word; <see langword="null"/> if none was needed.</summary>
-    public (string Name, string Word)? Charset { get; set; }
+    /// <summary>Whether the whole file was refused because of its encoding, or that of the names in it if it is an archive.</summary>
+    public bool IsUndecodable { get; set; }
+
+    /// <summary>The paths of the files in an archive that were refused because of their encoding.</summary>
+    public ReportedList<string> Undecodable { get; } = new(maximumNamed: 1);
 
     /// <summary>Records an item of a preview.</summary>
     /// <param name="put">The item.</param>

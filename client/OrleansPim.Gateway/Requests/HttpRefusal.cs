@@ -16,6 +16,9 @@ internal sealed class HttpRefusal(int status, string message, Precondition? prec
     /// <summary>The subscriber's limit that a change would exceed; <see langword="null"/> for any other refusal.</summary>
     public LimitKind? Reached { get; init; }
 
+    /// <summary>Whether a file was refused because it is not in the expected encoding.</summary>
+    public bool IsUndecodable { get; init; }
+
     /// <summary>How long the client should wait, if the limit overrides the configured delay.</summary>
     public TimeSpan? RetryAfter { get; init; }
 

@@ -1,7 +1,7 @@
 using System.Text;
-using System.Text.Unicode;
 using MimeKit;
 using OrleansPim.Contracts.Scheduling;
+using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Outbound.Scheduling;
 
@@ -41,18 +41,15 @@ internal sealed class CalendarFiles
 
     private static string ReadText(byte[] bytes, string? charset)
     {
-        if (bytes is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..])
-            return (bytes[0] == 0xFF ? Encoding.Unicode : Encoding.BigEndianUnicode).GetString(bytes);
-
-        // Unfolds first, since a line fold may split a character. Valid UTF-8 overrides the declared charset, which is often wrong or missing.
-        var joined = Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(bytes).Replace("\r\n", "\n", StringComparison.Ordinal)
-            .Replace("\n ", string.Empty, StringComparison.Ordinal).Replace("\n\t", string.Empty, StringComparison.Ordinal));
-        if (!Ascii.IsValid(joined) && Utf8.IsValid(joined))
-            return Encoding.UTF8.GetString(joined);
-        using var text = new TextPart("calendar") { Content = new MimeContent(new MemoryStream(joined)) };
-        text.ContentType.Charset = charset?.ToUpperInvariant() is null or "UTF-8" or "US-ASCII" ? "windows-1252" : charset;
+        var marked = StrictText.FindMarked(bytes);
+        using var text = new TextPart("calendar") { Content = new MimeContent(new MemoryStream(marked is UnicodeEncoding ? bytes : Unfold(bytes))) };
+        text.ContentType.Charset = marked?.WebName ?? charset;
         return text.Text;
     }
+
+    // A line fold may split a character, so the bytes are unfolded before they are decoded.
+    private static byte[] Unfold(byte[] bytes) => Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(bytes).Replace("\r\n", "\n", StringComparison.Ordinal)
+        .Replace("\n ", string.Empty, StringComparison.Ordinal).Replace("\n\t", string.Empty, StringComparison.Ordinal));
 
     private void Search(IEnumerable<MimeEntity> parts, int depth)
     {

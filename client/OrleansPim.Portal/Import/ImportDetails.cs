@@ -41,8 +41,11 @@ internal sealed record ImportDetails(
             ItemTitle.Cut(remark.Kind is null ? $"{remark.Values[0]}" : words[$"import.remark.{remark.Kind}", remark.Values], MaximumText),
                 remark.Kind is null));
         var skipped = report.Skipped.Groups.ToLookup(group => group.Reason is SkipReason.Locked or SkipReason.Archived or SkipReason.DeletedHere);
+        var undecodable = report.Undecodable.Named.Where(_ => !isPreview)
+            .Select(path => words.Count("import.did.undecodable", report.Undecodable.Count, ItemTitle.Shorten(path)));
         return new(
             [
+                .. undecodable,
                 .. targets.SelectMany(id => WarnOfReaders(visit, id)),
                 .. report.Warnings.Select(one => words.Count($"import.{tense}.{one.Kind}", (int)one.Values[0], SubjectOf(visit, one))),
             ],

@@ -71,15 +71,30 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
         // The choices and the button follow the file in the form, so the rest of the form must be read.
         if (await parts.ReadFileAsync() is not null || spool.File.Length == 0)
             return Refuse(visit, "import.not-understood");
-        var (file, form, length) = (new KeptFile(ItemTitle.Shorten(sent.Name), null, spool.Id), ImportForm.Read(parts.Field), spool.File.Length);
+        var (file, form) = (new KeptFile(ItemTitle.Shorten(sent.Name), null, spool.Id), ImportForm.Read(parts.Field));
         if (parts.Field("do") == "import" && !await MayNotFitAsync(visit, spool.File))
         {
             var intention = ItemWriter.RequestIdOf(parts.Request, spool.Id);
-            return await RunAsync(visit, intention, file, call => new ImportRun(visit, call, file, form, time).RunAsync(import, spool));
+            return await RunAsync(visit, intention, file, async call =>
+            {
+                if (await new ImportRun(visit, call, file, form, time).RunAsync(import, spool) is { } outcome)
+                    return outcome;
+                return AskForEncoding(visit, await KeepAsync(visit, file, spool, call.Cancellation), form);
+            });
         }
 
+        return ToPreview(visit, await KeepAsync(visit, file, spool, visit.Cancellation), form);
+    }
+
+    /// <summary>Keeps an upload for its preview: in the regions if it fits there, and otherwise on this gateway.</summary>
+    private async Task<KeptFile> KeepAsync(Visit visit, KeptFile file, ArchiveSpool spool, CancellationToken cancellationToken)
+    {
+        var length = spool.File.Length;
         spool.IsKept = length > KeptFile.MaximumLength || visit.Info.Bytes + length > (visit.Info.Plan?.Quota ?? options.Value.SubscriberQuota);
-        return ToPreview(visit, spool.IsKept ? file : new KeptFile(file.Name, await visit.Subscriber.WriteContentAsync(spool.File, visit.Cancellation)), form);
+        if (spool.IsKept)
+            return file;
+        spool.File.Position = 0;
+        return new KeptFile(file.Name, await visit.Subscriber.WriteContentAsync(spool.File, cancellationToken));
     }
 
     /// <summary>Whether an archive exceeds the free quota. Photos hardly compress, so it then gets the preview, which shows the shortfall.</summary>
@@ -112,14 +127,21 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
         {
             call.Progress.ExpectedItems = int.TryParse(visit.Field("total"), CultureInfo.InvariantCulture, out var total) ? total : 0;
             using var spool = await file.TryReadAsync(visit.Subscriber, spools, call.Cancellation);
-            return spool is null ? FileGone(visit, form) : await new ImportRun(visit, call, file, form, time).RunAsync(import, spool);
+            if (spool is null)
+                return FileGone(visit, form);
+            return await new ImportRun(visit, call, file, form, time).RunAsync(import, spool) ?? AskForEncoding(visit, file, form);
         });
     }
 
     private async Task<IResult> RunAsync(Visit visit, RequestId intention, KeptFile file, Func<ImportCall, Task<ImportOutcome>> run) =>
         Tell(visit, await running.RunAsync(visit, intention, file.Name, run));
 
-    private static SeeOther ToPreview(Visit visit, KeptFile file, ImportForm form) => new(Preview + form.ToQuery().Add("file", file.Close(visit)));
+    private static SeeOther ToPreview(Visit visit, KeptFile file, ImportForm form) => new(PreviewAddress(visit, file, form));
+
+    private static string PreviewAddress(Visit visit, KeptFile file, ImportForm form) => Preview + form.ToQuery().Add("file", file.Close(visit));
+
+    private static ImportOutcome AskForEncoding(Visit visit, KeptFile file, ImportForm form) =>
+        new(PreviewAddress(visit, file, form), new Notice(visit.Words["import.not-done"], null, null) { Kind = "wrong" });
 
     private static Func<Visit, Task<IResult>> Understood(Func<Visit, Task<IResult>> answer) => async visit =>
     {

@@ -18,7 +18,7 @@ internal sealed record ImportForm(Dictionary<string, string> Fields)
 
     private const string Without = "without", Take = "take";
 
-    private static readonly string[] Names = ["book", "calendar", "charset", "apart", "deleted", Without, Take];
+    private static readonly string[] Names = ["book", "calendar", "charset", "nameCharset", "apart", "deleted", Without, Take];
 
     public static ImportForm Read(Func<string, string> field)
     {
@@ -38,8 +38,10 @@ internal sealed record ImportForm(Dictionary<string, string> Fields)
     /// <exception cref="HttpRefusal">The address book or calendar is gone.</exception>
     public ImportChoices ChoicesFor(Visit visit)
     {
-        return new(Replaces: false, IsPreview: false, Fields.TryGetValue("charset", out var charset) ? CodePages.Find(charset) : null)
+        var names = StrictText.Find(Fields.GetValueOrDefault("nameCharset"));
+        return new(Replaces: false, IsPreview: false, StrictText.Find(Fields.GetValueOrDefault("charset")))
         {
+            NameCharset = names is null || StrictText.IsWide(names) ? null : names,
             Book = Find(CollectionKind.AddressBook, "book") ?? CollectionId.Contacts,
             Calendar = Find(CollectionKind.Calendar, "calendar"),
             Zone = visit.Words.Zone,

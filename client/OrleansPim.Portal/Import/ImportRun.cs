@@ -27,12 +27,15 @@ internal sealed class ImportRun(Visit visit, ImportCall call, KeptFile file, Imp
         return words.List([.. Kinds.Where(kind => byKind.Contains(kind.Component)).Select(kind => words.Count(kind.Key, byKind[kind.Component].Sum()))]);
     }
 
-    public async Task<ImportOutcome> RunAsync(FileImport import, ArchiveSpool spool)
+    /// <returns><see langword="null"/> if nothing was imported, because the subscriber must choose an encoding first.</returns>
+    public async Task<ImportOutcome?> RunAsync(FileImport import, ArchiveSpool spool)
     {
         var (choices, report) = (form.ChoicesFor(visit), new ImportReport());
         call.Progress.Marker = new ImportMarker(() => NewRecord(spool).ToChange(visit), () => _recorded = time.GetUtcNow());
         call.Progress.Checkpoint = tally => RecordAsync(tally, spool);
         var result = await import.ImportAsync(call, spool.File, choices, report);
+        if (report.IsUndecodable)
+            return null;
         spool.IsKept = false;
 
         // The entries are pairs: the first and the last sequence of each run.

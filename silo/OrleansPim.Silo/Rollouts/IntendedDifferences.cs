@@ -29,6 +29,9 @@ internal static class IntendedDifferences
         "DELETE /api/v1/subscribers/{id}/account", "HEAD /api/v1/subscribers/{id}/content", "HEAD /api/v1/subscribers/{id}/export",
         "PUT /api/v1/subscribers/{id}/shares/given", "DELETE /api/v1/subscribers/{id}/shares/given", "POST /api/v1/subscribers/{id}/shares/received/{share}",
 
+        // No encoding is guessed: a preview asks for it, and an external calendar in another one is refused.
+        "GET /import/preview", "GET /feeds", "POST /feeds/add", "POST /feeds/read",
+
         // An undo keeps both photos if a name is taken.
         "POST /history/undo", "POST /history/bring-back", "POST /api/v1/subscribers/{id}/undo",
 

@@ -18,6 +18,10 @@ public sealed class ContactFieldsTests
         Assert.Equal([new ContactDetail("X-RINGTONE", "Bells")], contact.Others);
     }
 
+    [Theory, InlineData(";CHARSET=Windows-1252", "Nötter"), InlineData("", "N=F6tter")]
+    public void Stored_value_in_an_old_encoding_loses_no_letter(string charset, string shown) =>
+        Assert.Equal(shown, Read("FN:Ann", $"NOTE;ENCODING=QUOTED-PRINTABLE{charset}:N=F6tter").Note);
+
     [Theory]
     [InlineData("BDAY:1985-12-27", 1985)]
     [InlineData("BDAY;VALUE=date:19851227T000000Z", 1985)]

@@ -113,7 +113,7 @@ public sealed class ForeignArchiveTests(GatewayHost host)
 
     /// <summary>Goal: folders with accents keep them. Method: Windows writes their names in the character set of its console, and does not say so.</summary>
     [Fact]
-    public async Task Names_that_Windows_packed_are_read()
+    public async Task Names_that_Windows_packed_are_read_once_their_encoding_is_named()
     {
         var phone = await host.NewPhoneAsync();
         using var bytes = new MemoryStream();
@@ -123,7 +123,12 @@ public sealed class ForeignArchiveTests(GatewayHost host)
             output.Write("x"u8);
         }
 
-        Assert.Equal((1, 0, 0), (await phone.ImportAsync(bytes.ToArray())).Tally());
+        using var content = new ByteArrayContent(bytes.ToArray());
+        content.Headers.ContentType = new("application/zip");
+        var refused = await phone.SendAsync("POST", phone.Api("import"), content);
+
+        Assert.Contains("not UTF-8. Choose their encoding with nameCharset=", refused.Text, StringComparison.Ordinal);
+        Assert.Equal((1, 0, 0), (await phone.ImportAsync(bytes.ToArray(), "?nameCharset=ibm850")).Tally());
         Assert.Equal(200, (await phone.GetAsync(phone.Photos + "M%C3%A1laga/M%C3%BCller.jpg")).Code);
     }
 

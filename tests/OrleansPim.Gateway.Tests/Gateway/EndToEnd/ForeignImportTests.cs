@@ -39,19 +39,20 @@ public sealed class ForeignImportTests(GatewayHost host)
     }
 
     [Theory]
-    [InlineData("utf-16", "Jörg")]
-    [InlineData("utf-16BE", "Jörg")]
-    [InlineData("iso-8859-1", "Jörg")]
-    [InlineData("utf-8", "Jörg")]
-    [InlineData("gb2312", "灿醋课徊")]
-    public async Task File_is_read_in_whatever_encoding_it_was_saved(string encoding, string name)
+    [InlineData("utf-16", "Jörg", "")]
+    [InlineData("utf-16BE", "Jörg", "")]
+    [InlineData("utf-8", "Jörg", "")]
+    [InlineData("utf-8", "Jörg", "?charset=windows-1252")]
+    [InlineData("iso-8859-1", "Jörg", "?charset=windows-1252")]
+    [InlineData("gb2312", "小校", "?charset=gb2312")]
+    public async Task File_is_read_in_the_encoding_that_its_mark_or_the_user_names(string encoding, string name, string query)
     {
         var phone = await host.NewPhoneAsync();
         var card = $"BEGIN:VCARD\r\nVERSION:3.0\r\nFN:{name}\r\nN:;{name};;;\r\nEND:VCARD\r\n";
-        var saved = CodePages.Find(encoding)!;
+        var saved = StrictText.Find(encoding)!;
 
         foreach (var (text, type) in new[] { (card, "text/vcard"), (Calendar.Replace("One", name, StringComparison.Ordinal), "text/calendar"), ($"Name;Phone\n{name} Two;1\n", "text/csv") })
-            Assert.True(Tally(await ImportAsync(phone, [.. saved.GetPreamble(), .. saved.GetBytes(text)], type)).Stored > 0, type);
+            Assert.True(Tally(await ImportAsync(phone, [.. saved.GetPreamble(), .. saved.GetBytes(text)], type, query)).Stored > 0, type);
 
         Assert.Equal([name, $"{name} Two"], await NamesAsync(phone));
         Assert.Contains($"SUMMARY:{name}", (await phone.GetAsync(phone.Calendar + "e1.ics")).Text, StringComparison.Ordinal);
@@ -72,17 +73,61 @@ public sealed class ForeignImportTests(GatewayHost host)
         Assert.Contains("SUMMARY:One", (await phone.GetAsync(phone.Calendar + "e1.ics")).Text, StringComparison.Ordinal);
     }
 
-    /// <summary>In GBK the second name is two letters of UTF-8, and only the first shows that it is none.</summary>
+    /// <summary>Goal: no name is garbled, and no file is half imported. Method: the only letter outside ASCII is in the last item, raw or escaped.</summary>
+    [Theory]
+    [InlineData("a.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nFN:Ann\r\nEND:VCARD\r\nBEGIN:VCARD\r\nVERSION:3.0\r\nFN:José\r\nEND:VCARD\r\n")]
+    [InlineData("a.vcf", "BEGIN:VCARD\r\nFN:Ann\r\nEND:VCARD\r\nBEGIN:VCARD\r\nVERSION:2.1\r\nFN;ENCODING=QUOTED-PRINTABLE:Jos=E9\r\nEND:VCARD\r\n")]
+    [InlineData("a.vcf", "BEGIN:VCARD\r\nFN:Ann\r\nEND:VCARD\r\nBEGIN:VCARD\r\nVERSION:3.0\r\nFN;ENCODING=QUOTED-PRINTABLE:Jos=E9\r\nEND:VCARD\r\n")]
+    [InlineData("a.csv", "Phone;Name\r\n1;Ann\r\n2;José")]
+    public async Task Nothing_is_stored_of_a_file_in_another_encoding(string path, string text)
+    {
+        const string Reason = "is not UTF-8. Choose its encoding with charset=";
+        var phone = await host.NewPhoneAsync();
+        var file = Encoding.Latin1.GetBytes(text);
+        using var archive = new MemoryStream();
+        await using (var zip = new ZipArchive(archive, ZipArchiveMode.Create, leaveOpen: true))
+        {
+            await using var entry = await zip.CreateEntry(path).OpenAsync(CancellationToken.None);
+            entry.Write(file);
+        }
+
+        var alone = await PostAsync(phone, file, "text/plain", string.Empty);
+        var marked = await PostAsync(phone, [.. Encoding.UTF8.Preamble, .. file], "text/plain", "?charset=windows-1252");
+        var archived = await ImportAsync(phone, archive.ToArray());
+
+        Assert.Equal((400, 400, (0, 0, 1)), (alone.Code, marked.Code, Tally(archived)));
+        Assert.Contains($"The file {Reason}", alone.Text, StringComparison.Ordinal);
+        Assert.Contains("is marked as UTF-8", marked.Text, StringComparison.Ordinal);
+        Assert.StartsWith($"{path} {Reason}", (string)archived["refusals"]![0]!["reason"]!, StringComparison.Ordinal);
+        Assert.Empty(await NamesAsync(phone));
+        Assert.Equal((2, 0, 0), Tally(await ImportAsync(phone, archive.ToArray(), query: "?charset=windows-1252")));
+        Assert.Equal(["Ann", "José"], await NamesAsync(phone));
+    }
+
     [Fact]
-    public async Task Words_that_look_like_another_encoding_are_read_like_their_neighbours()
+    public async Task Calendar_in_another_encoding_is_refused_whole()
     {
         var phone = await host.NewPhoneAsync();
-        string[] names = ["王小明", "小校"];
-        var cards = string.Concat(names.Select(name => $"BEGIN:VCARD\r\nVERSION:3.0\r\nFN:{name}\r\nN:{name};;;;\r\nEND:VCARD\r\n"));
 
-        await ImportAsync(phone, CodePages.Find("gb2312")!.GetBytes(cards), "text/vcard");
+        var answer = await PostAsync(phone, Encoding.Latin1.GetBytes(Calendar.Replace("No start", "Café", StringComparison.Ordinal)), "text/calendar", "");
 
-        Assert.Equal(names.Order(StringComparer.Ordinal), (await NamesAsync(phone)).Order(StringComparer.Ordinal));
+        Assert.Contains("The file is not UTF-8", answer.Text, StringComparison.Ordinal);
+        Assert.Equal(404, (await phone.GetAsync(phone.Calendar + "e1.ics")).Code);
+    }
+
+    [Fact]
+    public async Task Value_that_names_its_encoding_and_a_fold_within_a_character_need_no_choice()
+    {
+        const string Cards = "BEGIN:VCARD\r\nVERSION:2.1\r\nFN;CHARSET=Windows-1252:José\r\nEND:VCARD\r\n"
+            + "BEGIN:VCARD\r\nVERSION:3.0\r\nFN:Ann\r\nNOTE:\u00C3\r\n \u00A9\r\nEND:VCARD\r\n"
+            + "BEGIN:VCARD\r\nVERSION:2.1\r\nFN;CHARSET=UTF-8:Zoë\r\nEND:VCARD\r\n";
+        var phone = await host.NewPhoneAsync();
+
+        var answer = await ImportAsync(phone, Encoding.Latin1.GetBytes(Cards), "text/vcard");
+
+        Assert.Equal((2, 0, 1), Tally(answer));
+        Assert.Equal("A value is not UTF-8, although its CHARSET says so.", (string)answer["refusals"]![0]!["reason"]!);
+        Assert.Equal(["Ann", "José"], await NamesAsync(phone));
     }
 
     [Fact]

@@ -41,11 +41,21 @@ public sealed class DemandingSiteTests(GatewayHost host) : IAsyncLifetime
     {
         _site.Answer = http =>
         {
-            http.Response.ContentType = "text/calendar; charset=GB2312";
-            return http.Response.Body.WriteAsync(CodePages.Find("gb2312")!.GetBytes($" {CalendarSite.Calendar("高等数学")}")).AsTask();
+            http.Response.ContentType = "text/calendar; charset=GB2312;";
+            return http.Response.Body.WriteAsync(StrictText.Find("gb2312")!.GetBytes($" {CalendarSite.Calendar("高等数学")}")).AsTask();
         };
 
         Assert.Contains("SUMMARY:高等数学", await _phone.ReadAllAsync(await AddAsync()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Calendar_in_an_unnamed_encoding_is_refused_with_that_cause()
+    {
+        _site.Answer = http => http.Response.Body.WriteAsync(StrictText.Find("windows-1252")!.GetBytes(CalendarSite.Calendar("Müll"))).AsTask();
+
+        var page = await _browser.PressAsync("Subscribe", ("url", _site.Address.AbsoluteUri));
+
+        Assert.Contains("another character encoding", page.Text, StringComparison.Ordinal);
     }
 
     [Fact]

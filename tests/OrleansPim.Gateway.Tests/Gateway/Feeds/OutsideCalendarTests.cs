@@ -174,9 +174,9 @@ public sealed class OutsideCalendarTests(GatewayHost host) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task File_in_an_old_character_set_is_read_and_its_reminders_ring_only_if_wanted()
+    public async Task File_with_a_footer_is_read_and_its_reminders_ring_only_if_wanted()
     {
-        _site.Answer = http => http.Response.Body.WriteAsync(Encoding.Latin1.GetBytes(CalendarSite.Calendar("Müllabfuhr") + "<!-- cached -->")).AsTask();
+        _site.Answer = http => http.Response.Body.WriteAsync(Encoding.UTF8.GetBytes(CalendarSite.Calendar("Müllabfuhr") + "<!-- cached -->")).AsTask();
         var calendar = await AddAsync();
         var silent = await _phone.ReadAllAsync(calendar);
 

@@ -184,7 +184,7 @@ public sealed class AllocationFuzzTests
             {
                 read();
             }
-            catch (Exception refusal) when (refusal is ContentFormatException or ItemTooLargeException or HttpRefusal)
+            catch (Exception refusal) when (refusal is ContentFormatException or ItemTooLargeException or HttpRefusal or DecoderFallbackException)
             {
                 // A refusal must be as cheap as a success.
             }

@@ -67,9 +67,9 @@ public sealed class ForeignFuzzTests
             Assert.InRange(card.Length, 1, MaximumLength);
             try
             {
-                Assert.Contains(ComponentReader.Read(ForeignCard.Mend(card)).Lines, line => line.Name == "FN");
+                Assert.Contains(ComponentReader.Read(ForeignCard.Mend(card, EncodingOf(file))).Lines, line => line.Name == "FN");
             }
-            catch (ContentFormatException)
+            catch (Exception refusal) when (refusal is ContentFormatException or DecoderFallbackException)
             {
                 // Told of, and the next one is read.
             }
@@ -81,9 +81,9 @@ public sealed class ForeignFuzzTests
     {
         try
         {
-            Assert.All(CalendarFile.Split(SavedText.ToUtf8(LegacyCalendar.Modernize(file), CodePages.Usual), Assert.NotNull), Assert.NotEmpty);
+            Assert.All(CalendarFile.Split(LegacyCalendar.Modernize(file, EncodingOf(file)), Assert.NotNull), Assert.NotEmpty);
         }
-        catch (ContentFormatException)
+        catch (Exception refusal) when (refusal is ContentFormatException or DecoderFallbackException)
         {
             // The file as a whole is refused.
         }
@@ -93,9 +93,7 @@ public sealed class ForeignFuzzTests
     [Fact]
     public void Tables() => FuzzRun.Run(new Mutator(Spreadsheets, TableTokens), file =>
     {
-        var census = new CodePageCensus();
-        census.Add(file);
-        if (ContactTable.Find(LegacyText.Decode(file, null, CodePages.Guess(census))) is not { } table)
+        if (ContactTable.Find(StrictText.Show(file, null)) is not { } table)
             return;
         table.FindUnknown();
         table.FindCutOff();
@@ -130,4 +128,7 @@ public sealed class ForeignFuzzTests
         var next = reader.ReadAsync(CancellationToken.None);
         return next.IsCompleted ? next.Result : throw new InvalidOperationException("It waits.");
     }
+
+    /// <summary>What a user would name for a file, so that damaged ones also reach the parsers.</summary>
+    private static Encoding EncodingOf(byte[] file) => System.Text.Unicode.Utf8.IsValid(file) ? StrictText.Utf8 : Encoding.Latin1;
 }

@@ -68,7 +68,7 @@ public sealed class ImportMemoryTests(GatewayHost host) : IClassFixture<GatewayH
 
         var answer = await ann.ImportAsync(file);
 
-        Assert.True(CalendarFile.CostOf(file, CodePages.Usual) > small.Services.GetRequiredService<GatewayLimits>().ImportMemory.Total);
+        Assert.True(CalendarFile.CostOf(file, StrictText.Utf8) > small.Services.GetRequiredService<GatewayLimits>().ImportMemory.Total);
         Assert.Equal((236, 0, 0), answer.Tally());
     }
 

@@ -21,9 +21,17 @@ public sealed class ListTableTests
     public void Table_is_read_however_it_is_saved(string encoding, string text)
     {
         using var folder = new TemporaryFolder();
-        File.WriteAllBytes(Path.Combine(folder.Path, "list.csv"), CodePages.Find(encoding)!.GetBytes(text));
+        File.WriteAllBytes(Path.Combine(folder.Path, "list.csv"), StrictText.Find(encoding)!.GetBytes(text));
 
-        var list = Check(ListText.Read("list.csv", charset: null, new CliEnvironment(TextWriter.Null, TextWriter.Null, _ => null, folder.Path)).Text);
+        var environment = new CliEnvironment(TextWriter.Null, TextWriter.Null, _ => null, folder.Path);
+        var named = encoding == "windows-1252" ? encoding : null;
+        if (named is not null)
+        {
+            var refusal = Assert.Throws<CliException>(() => ListText.Read("list.csv", charset: null, environment));
+            Assert.StartsWith("list.csv is not UTF-8. Choose its encoding with --encoding", refusal.Message, StringComparison.Ordinal);
+        }
+
+        var list = Check(ListText.Read("list.csv", named, environment).Text);
 
         Assert.Empty(list.Mistakes);
         Assert.Equal([Nora], list.Subscribers);

@@ -98,19 +98,45 @@ public sealed class ImportPagesTests(GatewayHost host)
         Assert.Contains("Time zone: Stockholm. Swim Starts: Tuesday, 6 July 2021, 09:00 · Repeats: Every 2 weeks, Tuesday and Thursday", text, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Letters_of_an_old_table_are_shown_as_they_were_read_and_others_can_be_chosen()
+    [Theory, InlineData("Preview"), InlineData("Import")]
+    public async Task Table_in_another_encoding_asks_for_it_without_a_second_upload(string button)
     {
         using var owner = await Owner.NewAsync(host);
-        var preview = await LookAsync(owner, CodePages.Find("windows-1257")!.GetBytes("Name;Phone;Shoe\r\nRūta;+370 600 12345;38\r\n"));
+        var table = StrictText.Find("windows-1257")!.GetBytes("Name;Phone;Shoe\r\nRūta;+370 600 12345;38\r\n");
+
+        var preview = await owner.SendFilesAsync(await owner.Browser.GetAsync("/import"), button, ("people.csv", table));
+
+        Assert.Contains("“people.csv” is not in the character encoding", preview.Text, StringComparison.Ordinal);
+        Assert.Empty(await owner.ReadAllAsync(owner.Phone.Contacts));
 
         var western = await owner.Browser.PressAsync(preview, "Update preview", ("charset", "windows-1252"));
         var baltic = await owner.Browser.PressAsync(western, "Update preview", ("charset", "windows-1257"));
         await owner.Browser.PressAsync(baltic, "Import 1");
 
-        Assert.Contains("was read as Rûta", western.Text, StringComparison.Ordinal);
+        Assert.Contains("Rûta", western.Text, StringComparison.Ordinal);
         Assert.Contains("Unrecognised columns are skipped: Shoe", baltic.Text, StringComparison.Ordinal);
         Assert.Contains("FN:Rūta", Assert.Single(await owner.ReadAllAsync(owner.Phone.Contacts)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Archive_from_Windows_asks_for_the_encoding_of_its_names_and_then_of_its_files()
+    {
+        using var owner = await Owner.NewAsync(host);
+        using var bytes = new MemoryStream();
+        using (var archive = new ZipArchive(bytes, ZipArchiveMode.Create, leaveOpen: true, StrictText.Find("ibm850")))
+        {
+            using var entry = archive.CreateEntry("Köln.csv").Open();
+            entry.Write(Encoding.Latin1.GetBytes("Name;Phone\r\nJörg;1\r\n"));
+        }
+
+        var names = await LookAsync(owner, bytes.ToArray());
+        var files = await owner.Browser.PressAsync(names, "Update preview", ("nameCharset", "ibm850"));
+        var preview = await owner.Browser.PressAsync(files, "Update preview", ("charset", "windows-1252"));
+        await owner.Browser.PressAsync(preview, "Import 1");
+
+        Assert.Contains("The file names in this archive", names.Text, StringComparison.Ordinal);
+        Assert.Contains("“Köln.csv” is not in the character encoding", files.Text, StringComparison.Ordinal);
+        Assert.Contains("FN:Jörg", Assert.Single(await owner.ReadAllAsync(owner.Phone.Contacts)), StringComparison.Ordinal);
     }
 
     [Fact]
