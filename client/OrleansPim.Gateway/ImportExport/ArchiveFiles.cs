@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using OrleansPim.Client.Archive;
 using OrleansPim.Formats.Unicode;
 using OrleansPim.Gateway.Requests;
@@ -12,10 +13,10 @@ internal sealed class ArchiveFiles
     // The private folders of other programs. They are skipped even at a path that looks like one of our export.
     private static readonly string[] OfPrograms = [".git", ".hg", ".svn", ".Radicale", ".cache", ".Trash", ".Spotlight", ".fseventsd", ".thumbnails"];
 
-    private readonly IReadOnlyList<ArchiveEntry> _entries;
+    private readonly IReadOnlyList<ZipArchiveEntry> _entries;
     private readonly string _top;
 
-    public ArchiveFiles(IReadOnlyList<ArchiveEntry> entries)
+    public ArchiveFiles(IReadOnlyList<ZipArchiveEntry> entries)
     {
         _entries = entries;
 
@@ -26,7 +27,7 @@ internal sealed class ArchiveFiles
     }
 
     /// <summary>The entry that may be the manifest of our own export; <see langword="null"/> if there is none.</summary>
-    public ArchiveEntry? ManifestEntry { get; }
+    public ZipArchiveEntry? ManifestEntry { get; }
 
     /// <summary>Whether the manifest must be valid, because it is at the root. One in a folder may be another program's file.</summary>
     public bool IsManifestNeeded => _top.Length == 0;
@@ -46,7 +47,7 @@ internal sealed class ArchiveFiles
 
     /// <summary>All files except the manifest and the metadata files of operating systems.</summary>
     /// <param name="listed">The result of <see cref="Index"/>.</param>
-    public IEnumerable<(string Path, ArchiveEntry Entry)> All(Dictionary<string, ManifestEntry> listed)
+    public IEnumerable<(string Path, ZipArchiveEntry Entry)> All(Dictionary<string, ManifestEntry> listed)
     {
         foreach (var entry in _entries)
         {

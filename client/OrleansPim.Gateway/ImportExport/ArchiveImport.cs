@@ -59,17 +59,17 @@ internal sealed class ArchiveImport(
     /// <summary>Stores all files that can be stored, and reports the others.</summary>
     /// <param name="file">The archive.</param>
     /// <param name="nameCharset">The encoding of the names that it does not mark as UTF-8; <see langword="null"/> for UTF-8, as macOS writes them.</param>
-    /// <exception cref="HttpRefusal">The archive has too many files, no readable one, names in another encoding, or an invalid manifest.</exception>
+    /// <exception cref="HttpRefusal">The archive is incomplete, or has too many files, names in another encoding, or an invalid manifest.</exception>
     public async Task ImportAsync(FileStream file, Encoding? nameCharset)
     {
         tally.Report?.IsArchive = true;
         var names = nameCharset ?? StrictText.Utf8;
         await using var limited = new ArchiveDirectoryLimit(file, ImportLimits.ArchiveDirectoryBytes, KeepDirectory);
-        await using var archive = await TryOpenAsync(limited, names);
+        await using var archive = await OpenAsync(limited, names);
         limited.IsLifted = true;
-        if (archive?.Entries.Count > ImportLimits.ArchiveEntries)
+        if (archive.Entries.Count > ImportLimits.ArchiveEntries)
             throw HttpRefusal.BadRequest($"An archive is limited to {ImportLimits.ArchiveEntries} files.");
-        await ImportAsync(new ArchiveFiles(archive is null ? await SalvageAsync(file, names) : [.. archive.Entries.Select(ArchiveEntry.Of)]));
+        await ImportAsync(new ArchiveFiles(archive.Entries));
 
         // The last contacts still read their pictures from the archive.
         await foreign.FinishAsync();
@@ -77,8 +77,7 @@ internal sealed class ArchiveImport(
 
     private void KeepDirectory(int length) => memory.Keep((long)ImportMemory.PerDirectoryByte * length);
 
-    /// <returns><see langword="null"/> if the archive's directory is missing or damaged.</returns>
-    private async Task<ZipArchive?> TryOpenAsync(Stream file, Encoding names)
+    private async Task<ZipArchive> OpenAsync(Stream file, Encoding names)
     {
         ZipArchive? archive = null;
         try
@@ -93,7 +92,7 @@ internal sealed class ArchiveImport(
                 await archive.DisposeAsync();
             if (exception is DecoderFallbackException)
                 throw RefuseNames(names);
-            return null;
+            throw HttpRefusal.BadRequest("The archive is damaged or incomplete. Download it again.");
         }
     }
 
@@ -104,27 +103,6 @@ internal sealed class ArchiveImport(
     {
         IsUndecodable = true,
     };
-
-    private async Task<List<ArchiveEntry>> SalvageAsync(FileStream file, Encoding names)
-    {
-        const string Reason = "The archive is damaged or incomplete. Only the files before this point could be read. Download it again to import the rest.";
-        List<ArchiveEntry> entries;
-        string? cutOff;
-        try
-        {
-            (entries, cutOff) = await new DamagedArchive(file, names, KeepDirectory, call.Cancellation).ReadAsync();
-        }
-        catch (DecoderFallbackException)
-        {
-            throw RefuseNames(names);
-        }
-
-        if (entries.Count == 0)
-            throw HttpRefusal.BadRequest("The archive is damaged or incomplete.");
-        var path = ArchiveFiles.Clean(cutOff ?? $"{entries[^1].FullName} …");
-        tally.RefuseRest(path, new ReportedRefusal(path, ImportFault.ArchiveCutOff, Reason));
-        return entries;
-    }
 
     private async Task ImportAsync(ArchiveFiles archive)
     {

@@ -12,6 +12,8 @@ internal enum ImportFault
     TooLarge,
     NoRoom,
     Damaged,
+
+    /// <summary>Only in the stored results of imports by 0.7.0.</summary>
     ArchiveCutOff,
     Later,
 }

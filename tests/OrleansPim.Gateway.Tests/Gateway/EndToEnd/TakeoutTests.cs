@@ -236,25 +236,35 @@ public sealed class TakeoutTests(GatewayHost host)
         Assert.Equal(["Lake: 1", "contacts: 1"], await ListAsync(phone));
     }
 
-    [Theory]
-    [InlineData(false, CompressionLevel.NoCompression), InlineData(false, CompressionLevel.Optimal)]
-    [InlineData(true, CompressionLevel.NoCompression), InlineData(true, CompressionLevel.Optimal)]
-    public async Task Truncated_archive_imports_its_intact_files_and_names_the_one_where_it_ends(bool isStreamed, CompressionLevel level)
+    [Fact]
+    public async Task Truncated_archive_is_refused_with_the_remedy()
     {
         var phone = await host.NewPhoneAsync();
+        var archive = Zip([("a.jpg", "a"), ("b.jpg", "b")], isStreamed: false);
 
-        // Longer than the reader's window, and with both signatures in it.
-        var noise = new byte[300_000];
-        new Random(1).NextBytes(noise);
-        "PK\u0007\u0008PK\u0003\u0004"u8.CopyTo(noise.AsSpan(100));
-        var archive = Zip([("empty.txt", ""), ("a.jpg", noise), ("a.vcf", Card("Ida")), ("b.jpg", noise[1..]), ("c.jpg", "c")], isStreamed, level);
+        var answer = await phone.SendAsync("POST", phone.Api("import"), new ByteArrayContent(archive[..^30]), ("Content-Type", "application/zip"));
 
-        var cut = await phone.ImportAsync(archive[..^100_000]);
-        var withoutDirectory = await phone.ImportAsync(archive[..^30]);
+        Assert.Contains("The archive is damaged or incomplete. Download it again.", answer.Text, StringComparison.Ordinal);
+        Assert.Equal((400, 404), (answer.Code, (await phone.GetAsync(phone.Photos + "a.jpg")).Code));
+    }
 
-        Assert.Equal(((2, 0, 1), (2, 2, 1)), (cut.Tally(), withoutDirectory.Tally()));
-        Assert.Equal(["b.jpg", "c.jpg …"], [.. Paths(cut, "refusals"), .. Paths(withoutDirectory, "refusals")]);
-        Assert.Equal(noise, (await phone.GetAsync(phone.Photos + "a.jpg")).Body);
+    /// <summary>Goal: the library's check suffices. Method: a wrong checksum in the directory, beside a length that is right, too long or too short.</summary>
+    [Theory]
+    [InlineData(CompressionLevel.NoCompression, 0), InlineData(CompressionLevel.NoCompression, 1), InlineData(CompressionLevel.NoCompression, -1)]
+    [InlineData(CompressionLevel.Optimal, 0), InlineData(CompressionLevel.Optimal, 1), InlineData(CompressionLevel.Optimal, -1)]
+    public async Task File_that_differs_from_its_checksum_is_refused(CompressionLevel level, int excess)
+    {
+        const int Checksum = 16, Length = 24;
+        var phone = await host.NewPhoneAsync();
+        foreach (var (path, text) in new[] { ("a.jpg", "a picture"), ("a.vcf", Card("Ida")) })
+        {
+            var archive = Zip([(path, text)], isStreamed: false, level);
+            var record = archive.AsSpan().LastIndexOf("PK\u0001\u0002"u8);
+            archive[record + Checksum] ^= 1;
+            archive[record + Length] = (byte)(text.Length + excess);
+
+            Assert.Equal((path, (0, 0, 1)), (path, (await phone.ImportAsync(archive)).Tally()));
+        }
     }
 
     [Fact]
@@ -266,7 +276,7 @@ public sealed class TakeoutTests(GatewayHost host)
             var archive = Zip([("Takeout/Tasks/Tasks.json", Tasks), ("A/A.vcf", Card("Ida")), ("A/Ida.jpg", "x"), ("a.jpg", "a")], isStreamed);
             for (var round = 0; round < 100; round++)
             {
-                var damaged = archive[..random.Next(3, archive.Length)];
+                var damaged = archive[..(round % 4 == 0 ? random.Next(3, archive.Length) : archive.Length)];
                 damaged[random.Next(2, damaged.Length)] = (byte)random.Next(256);
                 var answer = await phone.SendAsync(
                     "POST", $"/api/v1/subscribers/{phone.Segment}/import?preview=true", new ByteArrayContent(damaged), ("Content-Type", "application/zip"));
