@@ -19,12 +19,15 @@ internal static class CustomerSearch
     {
         var (text, words) = (visit.Query("q"), visit.WordsFor(null));
         var found = text.Length == 0 ? null : await FindAsync(search, text, visit.Stop);
+        var query = new SearchQuery(text);
+        var hasWholeMatch = found is not null && found.Subscribers.Any(match => query.Identifies(match.Id, match.Profile));
 
         // The only match of an incomplete search may be another customer with the same name.
-        if (found is { Subscribers: [var one], IsComplete: true })
+        if (hasWholeMatch && found is { Subscribers: [var one], IsComplete: true })
             return new SeeOther(Customer.PathOf(one.Id));
         var helped = found is null ? await CountAsync(visit, limit, words.Now) : null;
-        return new PageResult(typeof(SearchPage), words, visit, new Searched(text, found, helped, limit.Maximum, search.TimeLeft, search.Total));
+        var searched = new Searched(text, found, helped, limit.Maximum, search.TimeLeft, search.Total) { HasWholeMatch = hasWholeMatch };
+        return new PageResult(typeof(SearchPage), words, visit, searched);
     }
 
     private static async Task<SearchResult> FindAsync(SubscriberSearch search, string text, CancellationToken cancellationToken)
@@ -61,4 +64,8 @@ internal static class CustomerSearch
 /// <param name="Limit">The hourly limit on that number.</param>
 /// <param name="TimeLeft">The time until all customers can be searched; <see langword="null"/> if it is unknown.</param>
 /// <param name="Total">About how many customers there are; <see langword="null"/> if that is unknown.</param>
-internal sealed record Searched(string Text, SearchResult? Found, int? Helped, int Limit, TimeSpan? TimeLeft, long? Total);
+internal sealed record Searched(string Text, SearchResult? Found, int? Helped, int Limit, TimeSpan? TimeLeft, long? Total)
+{
+    /// <summary>Whether the text identifies one of the matches. Otherwise they are only similar.</summary>
+    public bool HasWholeMatch { get; init; }
+}

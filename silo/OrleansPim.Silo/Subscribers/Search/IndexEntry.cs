@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 
 namespace OrleansPim.Silo.Subscribers.Search;
@@ -70,7 +71,7 @@ internal readonly struct IndexEntry
         if (profile is null)
             return new IndexEntry([], NoEmail, Encoding.ASCII.GetBytes(id));
         string[] words = [SearchText.Fold(profile.Name ?? ""), SearchText.FoldSpelledOut(profile.Name ?? ""), SearchText.Fold(profile.Email ?? "")];
-        var lines = $"{id}\n{string.Join(' ', words.Distinct())}\n{SearchText.DigitsOf(profile.Phone ?? "")}";
+        var lines = $"{id}\n{string.Join(' ', words.Distinct())}\n{PhoneNotation.DigitsOf(profile.Phone ?? "")}";
         var rank = isEmailConfirmed switch { true => 1, null => 2, false => 3 };
         return new IndexEntry([], profile.Email is { } address ? HashOf(address) | rank : NoEmail, Encoding.UTF8.GetBytes(lines), isSuspended);
     }

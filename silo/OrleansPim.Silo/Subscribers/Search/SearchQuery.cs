@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 
 namespace OrleansPim.Silo.Subscribers.Search;
@@ -12,14 +13,16 @@ internal sealed class SearchQuery
     /// <summary>This many final digits give a partial match whatever precedes them, because users write prefixes in different ways.</summary>
     private const int TellingDigits = 8;
 
+    private readonly string _text;
     private readonly byte[][][] _spellings;
     private readonly byte[] _digits;
 
     /// <summary>Parses the search text.</summary>
     public SearchQuery(string text)
     {
+        _text = text.Trim();
         _spellings = [.. new[] { SearchText.Fold(text), SearchText.FoldSpelledOut(text) }.Distinct().Select(WordsOf).Where(words => words.Length > 0)];
-        _digits = new SubscriberProfile { Phone = text }.FindInvalid() is null ? Encoding.ASCII.GetBytes(SearchText.DigitsOf(text)) : [];
+        _digits = new SubscriberProfile { Phone = text }.FindInvalid() is null ? Encoding.ASCII.GetBytes(PhoneNotation.DigitsOf(text)) : [];
     }
 
     /// <summary>Whether the text has no searchable word.</summary>
@@ -39,6 +42,19 @@ internal sealed class SearchQuery
         }
 
         return best;
+    }
+
+    /// <summary>Whether the text is a subscriber's whole id, address or phone number, or consists of whole words of the name.</summary>
+    /// <remarks>This is stricter than <see cref="SearchFit.Whole"/>, which only ranks, and also accepts the end of a number or of an address.</remarks>
+    public bool Identifies(string id, SubscriberProfile profile)
+    {
+        if (_text.Equals(id, StringComparison.OrdinalIgnoreCase))
+            return true;
+        if (_text.Contains('@', StringComparison.Ordinal))
+            return _text.Equals(profile.Email, StringComparison.OrdinalIgnoreCase);
+        if (_digits.Length > 0)
+            return profile.Phone is { } phone && PhoneNotation.AreSame(_text, phone);
+        return Judge(IndexEntry.Of(string.Empty, new SubscriberProfile { Name = profile.Name })) == SearchFit.Whole;
     }
 
     private static byte[][] WordsOf(string folded) =>

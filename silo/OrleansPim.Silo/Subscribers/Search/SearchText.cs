@@ -25,9 +25,6 @@ internal static class SearchText
     /// <summary>The same with German umlauts transliterated: Mueller for Müller.</summary>
     public static string FoldSpelledOut(string text) => Ascii.IsValid(text) ? Fold(text) : Fold(UnicodeCasemap.Fold(text).Replace('\u0308', 'e'));
 
-    /// <summary>A phone number's digits without dialing prefixes: 491711234567, or 1711234567 if it has no country code.</summary>
-    public static string DigitsOf(string phone) => string.Concat(phone.Replace("(0)", string.Empty, StringComparison.Ordinal).Where(char.IsAsciiDigit)).TrimStart('0');
-
     // Replaces letters that have no Unicode decomposition, and drops apostrophes, accents and format characters.
     private static string? PartsOf(char character) => character switch
     {

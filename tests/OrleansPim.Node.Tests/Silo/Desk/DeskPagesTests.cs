@@ -34,6 +34,8 @@ public sealed class DeskPagesTests(DeskNode desk) : IClassFixture<DeskNode>
         var both = await browser.PressAsync(search, "Search", ("q", "Lindgren"));
 
         Assert.Equal(("/desk/nora", "/desk/jonas"), (both.Link("Nora Lindgren"), both.Link("<i>Jonas</i>")));
+        foreach (var text in (string[])["+46 60 123 45 67", "123 45 67", "ora@example.org"])
+            Assert.Matches("No exact match .*Nora Lindgren", (await browser.PressAsync(search, "Search", ("q", text))).Text);
         foreach (var text in (string[])["Zebedäus", "???"])
             Assert.Contains("No customers match", (await browser.PressAsync(search, "Search", ("q", text))).Text, StringComparison.Ordinal);
     }

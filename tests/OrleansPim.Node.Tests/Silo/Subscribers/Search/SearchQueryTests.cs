@@ -32,6 +32,18 @@ public sealed class SearchQueryTests
     public void Part_is_found_and_somebody_else_is_not(string typed, bool isFound) =>
         Assert.Equal(isFound ? SearchFit.Part : SearchFit.None, Judge(new SubscriberProfile { Name = "Jürgen Müller", Phone = "+49 171 1234567" }, typed));
 
+    [Theory]
+    [InlineData("+49 171 1234567", true), InlineData("0171/123 45 67", true), InlineData("0049 (0)171 1234567", true), InlineData("K-1001", true)]
+    [InlineData("A.Lee@example.org", true), InlineData("mueller", true)]
+    [InlineData("+49 151 1234567", false), InlineData("+43 171 1234567", false), InlineData("+1 711 234567", false), InlineData("1234567", false)]
+    [InlineData("711234567", false), InlineData("lee@example.org", false), InlineData("example", false), InlineData("1001", false), InlineData("mül", false)]
+    public void Only_a_whole_id_address_number_or_word_of_the_name_identifies(string typed, bool identifies)
+    {
+        var profile = new SubscriberProfile { Name = "Ann Müller", Email = "a.lee@example.org", Phone = "+49 171 1234567" };
+
+        Assert.Equal(identifies, new SearchQuery(typed).Identifies("k-1001", profile));
+    }
+
     [Fact]
     public void Whole_words_come_before_parts()
     {
