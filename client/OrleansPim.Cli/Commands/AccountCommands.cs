@@ -16,6 +16,7 @@ internal static class AccountCommands
         subscriber.Subcommands.Add(Unlink(context));
         subscriber.Subcommands.Add(CarrierCommands.CreatePlan(context));
         subscriber.Subcommands.Add(CarrierCommands.CreateNumber(context));
+        subscriber.Subcommands.Add(CheckNumbersCommand.Create(context));
         subscriber.Subcommands.Add(CarrierCommands.CreateRecycle(context));
         subscriber.Subcommands.Add(CarrierCommands.CreateDropOutbox(context));
     }

@@ -68,6 +68,8 @@ internal static class CarrierCommands
             {
                 var hasNumber = account is { IsRecycled: false, Number.Length: > 0 } && account.Number.All(char.IsAsciiDigit);
                 printer.Line(hasNumber ? $"The account {account.Id} has the number {account.Number}." : $"The account {account.Id} has no number.");
+                if (account.OtherNumber is not null)
+                    printer.Line(CheckNumbersCommand.Describe(account));
             });
         return command;
     }

@@ -32,8 +32,9 @@ internal sealed class AccessEndpoints(RequestIdSource requestIds)
         var mount = info.Shares?.Links.Where(link => link.Address == defaults.Calendar && link.State == ShareState.Accepted) ?? [];
         var shares = await subscriber.Shares.ListAsync(mount, http.RequestAborted);
         var calendar = defaults.FindCalendar(info.Collections.Concat(shares.Select(share => share.Collection)));
+        var phone = (AccountPhone.Of(info) with { Written = profile.Phone }).Shown;
         return TypedResults.Ok(
-            new ProfileModel(profile.Name, profile.Email, profile.Phone, profile.Language, profile.TimeZone, calendar.Name, defaults.ReminderMinutes));
+            new ProfileModel(profile.Name, profile.Email, phone, profile.Language, profile.TimeZone, calendar.Name, defaults.ReminderMinutes));
     }
 
     public async Task<Ok<ProfileModel>> ChangeProfileAsync(HttpContext http)

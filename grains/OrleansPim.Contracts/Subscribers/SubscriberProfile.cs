@@ -24,6 +24,7 @@ public sealed partial record SubscriberProfile
     public string? Email { get; init; }
 
     /// <summary>Gets the phone number in any usual notation, such as <c>+49 (0)171 123-4567</c>.</summary>
+    /// <remarks>If the account has a number, an edit can only spell that number differently. The carrier API changes the number.</remarks>
     [Id(2)]
     public string? Phone { get; init; }
 

@@ -36,6 +36,14 @@ internal static class NumberDecider
             record.Profile.Phone = $"+{change.Number}";
     }
 
+    /// <summary>Returns the number of an account, and what its profile says.</summary>
+    public static AccountPhone PhoneOf(SubscriberState state, SubscriberId id)
+    {
+        var terms = state.Stored.Terms ?? new StoredTerms();
+        var number = AccountPhone.NumberOf(id, terms.Generation, terms.HasNumber ? terms.Number : null);
+        return new AccountPhone(terms.IsRecycled ? null : number, StoredProfiles.Of(state).Phone);
+    }
+
     private static void Apply(StoredSubscriber record, SetNumber change, DateTimeOffset time)
     {
         var terms = record.Terms ??= new StoredTerms();

@@ -26,9 +26,13 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
         await changes.RunAsync(caller, requestId, device, Decide, cancellationToken);
         await FollowAsync(cancellationToken);
 
-        Decision<bool> Decide(SubscriberState state, DateTimeOffset time) =>
-            ProfileDecider.Decide(
-                state, requestId, device, edit(StoredProfiles.Of(state)), subscriber.Settings.Regions.Allows(Features.SchedulingIdentities) ? time : null);
+        Decision<bool> Decide(SubscriberState state, DateTimeOffset time)
+        {
+            var (regions, edited) = (subscriber.Settings.Regions, edit(StoredProfiles.Of(state)));
+            if (regions.Allows(Features.OnePhoneNumber) && state.Requests.Find(requestId) is null)
+                NumberDecider.PhoneOf(state, subscriber.Id).CheckEdit(edited.Trimmed().Phone);
+            return ProfileDecider.Decide(state, requestId, device, edited, regions.Allows(Features.SchedulingIdentities) ? time : null);
+        }
     }
 
     /// <summary>Updates the copy after the e-mail address is confirmed, so that sign-in by address prefers this account.</summary>

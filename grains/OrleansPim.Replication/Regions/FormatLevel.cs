@@ -116,6 +116,9 @@ internal static class Features
     /// <summary>Numbers that differ from the id, and lookups that rely on name records. It would ignore the numbers, and write no records.</summary>
     public const FormatLevel NameRecords = FormatLevel.Version7;
 
+    /// <summary>The refusal of a second phone number in a profile. Its check of a rollout would report the refusal.</summary>
+    public const FormatLevel OnePhoneNumber = FormatLevel.Version8;
+
     /// <summary>Shares that wait for the confirmation of their address. It does not know the change that delivers one.</summary>
     public const FormatLevel AwaitedAddresses = FormatLevel.Version8;
 

@@ -1,5 +1,7 @@
+using OrleansPim.Client;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Security.Actions;
+using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.AdminApi;
 
@@ -38,6 +40,16 @@ internal static class AccountActions
 
     public static ActionKind ReturnDevice(string device) =>
         Access($"let the revoked device {device} in again", AccountOrderKinds.ReturnDevice) with { Device = device };
+
+    /// <summary>A change of the phone number. Whoever has the number can link the account through the identity provider.</summary>
+    public static ActionKind Number(string description, SubscriberInfo before) => Access(description, AccountOrderKinds.Number) with
+    {
+        Before = AccountSnapshot.Of(before) with
+        {
+            Number = before.IsRecycled ? string.Empty : RecycledNumbers.NumberOf(before),
+            Identity = before.SignIn?.ProviderIdentity,
+        },
+    };
 
     /// <summary>An action that changes who has access to an account.</summary>
     public static ActionKind Access(string description, string category) =>

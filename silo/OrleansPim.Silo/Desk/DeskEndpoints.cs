@@ -50,6 +50,7 @@ internal static class DeskEndpoints
         desk.MapGoingBack();
         desk.MapAccessOrders();
         desk.MapProfileOrders();
+        desk.MapNumberOrder();
         desk.MapFallback("{**path}", static (DeskVisit visit) => visit.Show(Trouble.NoPage));
     }
 

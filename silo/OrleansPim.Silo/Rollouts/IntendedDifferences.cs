@@ -47,6 +47,9 @@ internal static class IntendedDifferences
         // Secret URLs of deleted calendars give way to new ones, as their shares do.
         "CALL /ChangeFeeds",
 
+        // The profile shows the account's number.
+        "GET /api/v1/subscribers/{id}/profile", "PATCH /api/v1/subscribers/{id}/profile",
+
         // The history of one item.
         "CALL /GetHistory",
 

@@ -17,4 +17,7 @@ public sealed record Account(
 {
     /// <summary>Whether the devices get no listings after a restore or a recovery, until the owner confirms that their data is saved.</summary>
     public bool AreListingsPaused { get; init; }
+
+    /// <summary>The phone of the profile if it differs from <see cref="Number"/>. Nobody signs in with it.</summary>
+    public string? OtherNumber { get; init; }
 }

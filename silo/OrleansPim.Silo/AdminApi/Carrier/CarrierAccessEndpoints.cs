@@ -7,6 +7,7 @@ using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Subscribers;
+using OrleansPim.Silo.Subscribers.Accounts;
 
 namespace OrleansPim.Silo.AdminApi.Carrier;
 
@@ -31,7 +32,7 @@ internal static class CarrierAccessEndpoints
         return await RunAsync(call, account, AccountActions.Unlink, () => access.ChangeAccountAsync(requestId, new UnlinkIdentity(), call.Stop));
     }
 
-    public static async Task<IResult> ChangeProfileAsync([AsParameters] AccountCall call, PimClient client, StaffProfileChange change)
+    public static async Task<IResult> ChangeProfileAsync([AsParameters] AccountCall call, PimClient client, StaffProfileChange change, AccountNumbers numbers)
     {
         var given = await StrictRequest.ReadAsync<SubscriberProfile>(call.Http);
         var account = await call.ReadAsync();
@@ -42,6 +43,10 @@ internal static class CarrierAccessEndpoints
             throw new InvalidException(InvalidReason.Argument, "Unknown time zone. Use a name such as Europe/Berlin.");
         if (account.DeletedAt is null && profile == present)
             return CarrierEndpoints.Answer(account);
+
+        // A refused number must not count against the program's share.
+        if (account.DeletedAt is null)
+            await numbers.CheckPhoneAsync(account, profile.Phone, call.Stop);
         return await RunAsync(call, account, AccountActions.Profile, () => change.RunAsync(client.Operator.Subscriber(account.Id), profile, call.Stop));
     }
 

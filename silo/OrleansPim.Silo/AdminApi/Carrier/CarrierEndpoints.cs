@@ -47,7 +47,7 @@ internal static class CarrierEndpoints
         call.Control.RequireUpgrade();
         await numbers.CheckIdAsync(id, call.Stop);
         await numbers.RequireFreeNameAsync(id, call.Stop);
-        return await CarrierNumberEndpoints.ProvisionAsync(call, account.Number, numbers, client, CreateAsync);
+        return await CarrierNumberEndpoints.ProvisionAsync(call, account, numbers, client, CreateAsync);
 
         Task<IResult> CreateAsync() => call.Admin.RunAsync(Provision, async () =>
         {
@@ -192,6 +192,7 @@ internal static class CarrierEndpoints
         info.DeletedAt is { } at ? new AccountDeletion(at, at + AccountRemoval.Grace) : null, info.IsRecycled, info.AwaitsData)
     {
         AreListingsPaused = info.ListingPause is not null,
+        OtherNumber = AccountPhone.Of(info).Other,
     };
 
     public static IResult? RefuseDeleted(SubscriberInfo account) => account.DeletedAt is null ? null : Refuse(

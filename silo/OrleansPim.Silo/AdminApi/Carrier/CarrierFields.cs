@@ -10,6 +10,7 @@ internal static class CarrierFields
     {
         ["Account.id"] = "The permanent id, which is also the user name. A later owner of a number has NUMBER.2, NUMBER.3, and so on.",
         ["Account.number"] = "The phone number in digits, or empty if it was removed. An account that never got one shows its id.",
+        ["Account.otherNumber"] = "The phone of the profile if it differs from the number, or else null. Nobody signs in with it.",
         ["Account.status"] = "Whether the account is served. A deleted account has the status deleted even if it is suspended too.",
         ["Account.createdAt"] = "When the account was provisioned.",
         ["Account.plan"] = "The limits of the account.",

@@ -3,7 +3,6 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Subscribers.Accounts;
 using OrleansPim.Silo.Subscribers.Names;
@@ -28,7 +27,7 @@ internal static class CarrierNumberEndpoints
             return RefuseTaken(number, holder);
 
         // The share is checked first, so that a refused request has taken nothing from the deleted holder.
-        var action = CountedAction("change the number", account);
+        var action = AccountActions.Number("change the number", account);
         return await RefuseIfOvertakenAsync(call.Admin.RunAsync(action, [call.Id], () => TakeFromAsync(call, holder, GiveAsync)));
 
         async Task<IResult> GiveAsync()
@@ -45,12 +44,15 @@ internal static class CarrierNumberEndpoints
         var hasNumber = RecycledNumbers.IsNumber(RecycledNumbers.NumberOf(account)) && !account.IsRecycled;
         if (account.DeletedAt is not null || !hasNumber)
             return CarrierEndpoints.RefuseDeleted(account) ?? CarrierEndpoints.Answer(account);
-        return await CarrierEndpoints.RunAsync(call, CountedAction("remove the number", account), account, () => assignment.RemoveAsync(account.Id, call.Stop));
+        var action = AccountActions.Number("remove the number", account);
+        return await CarrierEndpoints.RunAsync(call, action, account, () => assignment.RemoveAsync(account.Id, call.Stop));
     }
 
     /// <summary>Runs the creation of an account, unless an account in use has its number.</summary>
-    public static async Task<IResult> ProvisionAsync(AccountCall call, string? typed, AccountNumbers numbers, PimClient client, Func<Task<IResult>> createAsync)
+    public static async Task<IResult> ProvisionAsync(
+        AccountCall call, NewAccount account, AccountNumbers numbers, PimClient client, Func<Task<IResult>> createAsync)
     {
+        var typed = account.Number;
         if (typed is null && !RecycledNumbers.IsNumber(call.Id))
             return await createAsync();
         var existing = await client.Operator.FindAsync(call.Subscriber, ReadConsistency.Linearizable, call.Stop);
@@ -64,6 +66,7 @@ internal static class CarrierNumberEndpoints
             return await createAsync();
         if (RecycledNumbers.IsNumber(call.Id) && call.Id != number)
             throw new InvalidException(InvalidReason.SubscriberId, $"An id of only digits counts as a phone number. Add a letter, as in c{call.Id}.");
+        numbers.CheckPhone(number, account.Profile);
         var holder = await client.FindByNumberAsync(SubscriberId.Parse(number), call.Stop);
         if (holder is { DeletedAt: null } && holder.Id != call.Subscriber)
             return RefuseTaken(number, holder);
@@ -98,17 +101,6 @@ internal static class CarrierNumberEndpoints
         var kind = CarrierEndpoints.NumberAction("give the number to another account") with { Before = AccountSnapshot.Of(holder) };
         return call.Admin.RunAsync(kind, [holder.Id.Value], giveAsync);
     }
-
-    // Whoever has the number can link the account through the identity provider.
-    private static ActionKind CountedAction(string text, SubscriberInfo before) => new(text, AuditRule.LogAndNotify, ApprovalRule.OverLimit)
-    {
-        Category = AccountOrderKinds.Number,
-        Before = AccountSnapshot.Of(before) with
-        {
-            Number = before.IsRecycled ? string.Empty : RecycledNumbers.NumberOf(before),
-            Identity = before.SignIn?.ProviderIdentity,
-        },
-    };
 
     private static IResult RefuseTaken(string number, SubscriberInfo holder) =>
         CarrierEndpoints.Refuse("numberTaken", NumberAssignment.Taken(number, holder.Id).Message, StatusCodes.Status409Conflict);

@@ -22,6 +22,8 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
 
     public SubscriberProfile Profile => Info.Profile ?? SubscriberProfile.Empty;
 
+    public AccountPhone Phone => AccountPhone.Of(Info);
+
     public string Name => Profile.Name ?? Info.Id.Value;
 
     public string Path => PathOf(Info.Id.Value);

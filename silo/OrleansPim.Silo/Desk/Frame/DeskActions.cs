@@ -34,7 +34,7 @@ internal sealed class DeskActions(AdminActions actions, LastPresses presses, Tim
             var plan = press.Customer.Info.DeletedAt is null ? await order.Prepare(press) : press.Refuse(Trouble.Conflict("deleted"));
             if (plan.Refusal is { } refusal)
                 return refusal;
-            var action = AdminAction.Of(visit.Http, order.Describe(visit), [visit.Route("id")], reason) with { IsReasonTold = true };
+            var action = AdminAction.Of(visit.Http, plan.Kind ?? order.Describe(visit), [visit.Route("id")], reason) with { IsReasonTold = true };
             return await actions.RunAsync(action, plan.Run!, detached.Stop);
         });
     }

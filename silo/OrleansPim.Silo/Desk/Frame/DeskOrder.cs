@@ -25,7 +25,11 @@ internal sealed record Press(DeskVisit Visit, Customer Customer, RequestId Id)
 }
 
 /// <summary>Either the work to run once the action is in the audit log, or the response that refuses the action.</summary>
-internal sealed record Plan(Func<Task<IResult>>? Run, IResult? Refusal = null);
+internal sealed record Plan(Func<Task<IResult>>? Run, IResult? Refusal = null)
+{
+    /// <summary>Replaces the route's description of the action, if that depends on the customer.</summary>
+    public ActionKind? Kind { get; init; }
+}
 
 /// <summary>Maps the desk's admin actions to routes.</summary>
 internal static class DeskOrderRoutes

@@ -5,7 +5,7 @@ using OrleansPim.Silo.Desk.Frame;
 
 namespace OrleansPim.Silo.Desk.Orders;
 
-/// <summary>Corrects a customer's name, phone number and e-mail address.</summary>
+/// <summary>Corrects a customer's name and e-mail address.</summary>
 /// <remarks>The form carries each field's original value, and only edited fields are changed. This preserves the customer's concurrent edits.</remarks>
 internal static class ProfileOrders
 {
@@ -20,14 +20,14 @@ internal static class ProfileOrders
 
     /// <summary>The fields of the form, by their names.</summary>
     public static IEnumerable<(string Name, string Value)> FieldsOf(SubscriberProfile profile) =>
-        [("name", profile.Name ?? ""), ("phone", profile.Phone ?? ""), ("email", profile.Email ?? "")];
+        [("name", profile.Name ?? ""), ("email", profile.Email ?? "")];
 
     private static async Task<PageResult> ShowAsync(DeskVisit visit) => visit.Show<ProfilePage>(await visit.ReadCustomerAsync(), new ProfileForm(Wrong: null));
 
     private static Plan Prepare(Press press)
     {
         var (visit, former) = (press.Visit, press.Customer.Profile);
-        var next = (former with { Name = Read("name", former.Name), Phone = Read("phone", former.Phone), Email = Read("email", former.Email) }).Trimmed();
+        var next = (former with { Name = Read("name", former.Name), Email = Read("email", former.Email) }).Trimmed();
         if (next == former)
             return press.Refuse(Trouble.Conflict("nothing"));
         if (next.FindInvalid() is { } wrong)

@@ -64,6 +64,29 @@ internal sealed class AccountNumbers(PimClient client, AccountControl control, N
             InvalidReason.SubscriberId, $"The id {id} is the number or the confirmed address of the account {holder}. Choose another id.");
     }
 
+    /// <summary>Refuses a new phone in a profile that differs from the account's number, or that is the number of another account in use.</summary>
+    /// <exception cref="InvalidException">It is such a number.</exception>
+    /// <exception cref="UnavailableException">That cannot be determined now.</exception>
+    public async Task CheckPhoneAsync(SubscriberInfo account, string? edited, CancellationToken cancellationToken)
+    {
+        var phone = AccountPhone.Of(account);
+        if (edited is null || edited == phone.Written || !regions.Allows(Features.OnePhoneNumber))
+            return;
+        phone.CheckEdit(edited);
+        if (phone.Number is not null || !SubscriberId.TryParse(PhoneNotation.DigitsOf(edited), out var number))
+            return;
+        if (await client.FindByNumberAsync(number, cancellationToken) is { DeletedAt: null } holder)
+            throw new InvalidException(InvalidReason.Profile, NumberAssignment.Taken(number.Value, holder.Id).Message);
+    }
+
+    /// <summary>Refuses a new account whose profile has another phone than its number.</summary>
+    /// <exception cref="InvalidException">They differ.</exception>
+    public void CheckPhone(string number, SubscriberProfile? profile)
+    {
+        if (regions.Allows(Features.OnePhoneNumber) && new AccountPhone(number, profile?.Trimmed().Phone).Other is not null)
+            throw new InvalidException(InvalidReason.Profile, "An account has one phone number, but number and profile.phone differ. Omit profile.phone.");
+    }
+
     /// <summary>Refuses a number that differs from the id, while version 0.6.0 may still serve.</summary>
     /// <exception cref="InvalidException">The upgrade is not finalized.</exception>
     public void RequireUpgrade()

@@ -28,6 +28,15 @@ internal sealed class SearchQuery
     /// <summary>Whether the text has no searchable word.</summary>
     public bool IsEmpty => _spellings.Length == 0;
 
+    /// <summary>The digits under which an account may have the text as its number; none if the text is no phone number.</summary>
+    public IReadOnlyList<string> ListNumbers()
+    {
+        if (_digits.Length == 0)
+            return [];
+        string?[] forms = [PhoneNotation.DigitsOf(_text), PhoneNumbers.TryRead(_text)];
+        return [.. forms.OfType<string>().Where(PhoneNumbers.IsValid).Distinct()];
+    }
+
     /// <summary>Rates how well an entry matches.</summary>
     public SearchFit Judge(IndexEntry entry)
     {

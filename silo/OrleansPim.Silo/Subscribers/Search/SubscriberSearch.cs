@@ -37,8 +37,9 @@ internal sealed class SubscriberSearch(
             throw new InvalidException(InvalidReason.Limit, $"Search for an id, a name, a phone number or an e-mail address of at most {SubscriberProfile.MaximumLength} characters.");
         var (view, isComplete) = await FollowAsync(cancellationToken);
 
-        // An exact id is found even while the index is empty.
-        List<string> proposed = [.. view.Find(query, limit + 1)];
+        // An exact id or number is found even while the index is empty.
+        var holders = await FindHoldersAsync(query, cancellationToken);
+        List<string> proposed = [.. holders.Select(holder => holder.Id).OfType<string>().Union(view.Find(query, limit + 1))];
         List<string> ids = SubscriberId.TryParse(text.Trim().ToLowerInvariant(), out var exact) ? [.. proposed.Prepend(exact.Value).Distinct()] : proposed;
         var looks = await round.AskAsync<(FoundSubscriber? Found, bool IsSure)>(
             ids,
@@ -46,10 +47,34 @@ internal sealed class SubscriberSearch(
             async (id, stop) => (await LookAsync(id, stop), true),
             (id, _) => proposed.Contains(id) ? (new FoundSubscriber(id, SubscriberProfile.Empty, IsDeleted: false, IsHeld: true), true) : (null, false),
             cancellationToken);
-        List<FoundSubscriber> found = [.. looks.Select(look => look.Found).OfType<FoundSubscriber>()
-            .Where(one => one.IsHeld || query.Judge(IndexEntry.Of(one.Id, one.Profile)) != SearchFit.None)];
-        return new SearchResult([.. found.Take(limit)], proposed.Count > limit || found.Count > limit, isComplete && looks.All(look => look.IsSure), view.Count);
+        List<FoundSubscriber> found = [.. looks.Select(look => look.Found).OfType<FoundSubscriber>().Where(one => one.IsHeld || Matches(query, one))];
+        var isSure = looks.All(look => look.IsSure) && holders.All(holder => holder.IsSure);
+        return new SearchResult([.. found.Take(limit)], proposed.Count > limit || found.Count > limit, isComplete && isSure, view.Count);
     }
+
+    private static bool Matches(SearchQuery query, FoundSubscriber found)
+    {
+        SubscriberProfile[] profiles = [found.Profile, found.Profile with { Phone = found.OtherNumber }];
+        return profiles.Any(profile => query.Judge(IndexEntry.Of(found.Id, profile)) != SearchFit.None);
+    }
+
+    private static FoundSubscriber Describe(SubscriberInfo account, SubscriberProfile profile)
+    {
+        var phone = AccountPhone.Of(account) with { Written = profile.Phone };
+        return new FoundSubscriber(account.Id.Value, profile with { Phone = phone.Shown }, account.DeletedAt is not null, IsHeld: false)
+        {
+            OtherNumber = phone.Other,
+        };
+    }
+
+    // The index has only the profiles, which may lack the account's number.
+    private Task<(string? Id, bool IsSure)[]> FindHoldersAsync(SearchQuery query, CancellationToken cancellationToken) =>
+        round.AskAsync<(string? Id, bool IsSure)>(
+            query.ListNumbers(),
+            new RoundPace(Parallel: 2, 2 * Patience),
+            async (number, stop) => ((await client.FindByNumberAsync(SubscriberId.Parse(number), stop))?.Id.Value, true),
+            static (_, _) => (null, false),
+            cancellationToken);
 
     private async Task<(IndexView View, bool IsComplete)> FollowAsync(CancellationToken cancellationToken)
     {
@@ -85,7 +110,7 @@ internal sealed class SubscriberSearch(
         {
             var info = await client.Operator.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken)
                 .WaitAsync(Patience, time, cancellationToken);
-            return new FoundSubscriber(id, info.Profile ?? copy?.Profile ?? SubscriberProfile.Empty, info.DeletedAt is not null, IsHeld: false);
+            return Describe(info, info.Profile ?? copy?.Profile ?? SubscriberProfile.Empty);
         }
         catch (Exception exception) when (exception is PimException or TimeoutException)
         {

@@ -1,11 +1,13 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.RegularExpressions;
+using OrleansPim.Client;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Security.Approvals;
 using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers.Names;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Gateway.Mail;
@@ -215,6 +217,58 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
 
         var info = await customer.Subscriber.GetInfoAsync(ReadConsistency.Bounded, Stop);
         Assert.Equal((own, false), (info.Profile, info.IsEmailByStaff));
+    }
+
+    [Fact]
+    public async Task Only_an_operator_changes_the_number_which_frees_the_old_one_and_is_undone()
+    {
+        var customer = await desk.NewCustomerAsync("46705550");
+        await desk.NewCustomerAsync("46705551");
+        using var support = await desk.SignInAsync();
+        using var browser = await desk.SignInAsync(await desk.NewTokenAsync(OperatorRole.Operator));
+        var form = await browser.GetAsync($"{customer.Page}/profile");
+
+        var denied = await support.PostAsync($"{customer.Page}/number", ("request", "1"), ("reason", "Called"), ("phone", "+46705552"));
+        var national = await browser.PressAsync(form, "Set the number", ("phone", "070 5552"), Why);
+        var taken = await browser.PressAsync(form, "Set the number", ("phone", "+46 70 5551"), Why);
+        Assert.Equal((403, 400, 409, 0), (denied.Status, national.Status, taken.Status, (await customer.ReadOrdersAsync()).Count));
+        Assert.Contains("The account 46705551 has this number", taken.Text, StringComparison.Ordinal);
+
+        var done = await browser.PressAsync(form, "Set the number", ("phone", "+46 (0)70 5552"), Why);
+        Assert.Equal((null, customer.Id), (await FindHolderAsync("46705550"), await FindHolderAsync("46705552")));
+        Assert.Equal("46705550", Assert.Single(await desk.ReadTrailAsync(customer.Id)).Before!.Number);
+
+        await browser.PressAsync(done, "Undo", Why);
+        Assert.Equal((customer.Id, null), (await FindHolderAsync("46705550"), await FindHolderAsync("46705552")));
+
+        async Task<string?> FindHolderAsync(string number) =>
+            (await desk.Get<PimClient>().Operator.FindByNumberAsync(SubscriberId.Parse(number), Stop))?.Id.Value;
+    }
+
+    [Fact]
+    public async Task Stored_account_with_two_numbers_is_reported_and_found_by_both_until_an_operator_chooses()
+    {
+        var request = new ProvisionRequest { RequestId = NewRequest(), Device = new DeviceId("phone"), Profile = new() { Phone = "+46 71 444 44 44" } };
+        var account = desk.Get<PimClient>().Operator.Subscriber(SubscriberId.Parse("twofold"));
+        await desk.Get<NumberAssignment>().GiveAsync(
+            account.Id, "46723333333", number => account.ProvisionAsync(request with { Number = number }, Stop), Stop);
+        using var browser = await desk.SignInAsync(await desk.NewTokenAsync(OperatorRole.Operator));
+
+        var opened = await browser.GetAsync("/desk?q=%2B46723333333");
+        var listed = await browser.GetAsync("/desk?q=%2B46714444444");
+        Assert.Equal("/desk/twofold", opened.Address);
+        Assert.Matches(@"twofold · \+46723333333 .*another number: \+46 71 444 44 44", opened.Text);
+        Assert.Matches(@"No exact match .*another number: \+46 71 444 44 44", listed.Text);
+        Assert.Contains("The account twofold has the number 46723333333, but its profile has +46 71 444 44 44.", await CheckAsync(), StringComparison.Ordinal);
+
+        await browser.PressAsync(await browser.GetAsync("/desk/twofold/profile"), "Save", ("name", "Tove"), Why);
+        Assert.Equal("+46 71 444 44 44", (await account.GetProfileAsync(Stop)).Phone);
+        var done = await browser.PressAsync(await browser.GetAsync("/desk/twofold/profile"), "Set the number", Why);
+
+        Assert.Contains("+46 71 444 44 44 was removed from the profile.", done.Notice, StringComparison.Ordinal);
+        Assert.DoesNotContain("twofold", await CheckAsync(), StringComparison.Ordinal);
+
+        async Task<string> CheckAsync() => (await CommandLine.RunAsync(desk.Node, "subscriber", "check-numbers")).Output;
     }
 
     [Fact]
