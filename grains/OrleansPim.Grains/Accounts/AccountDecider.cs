@@ -20,9 +20,9 @@ internal static class AccountDecider
     /// <summary>Deletes the account: revokes all devices, removes the profile, shares, links, feeds and invitations, and records the time.</summary>
     /// <remarks>
     /// The recipients of open shares can still copy them, since those may have their own events. Once the upgrade is finalized, the secret for guests' tokens
-    /// is kept, so that their mail is not treated as forged.
+    /// is kept, so that their mail is not treated as forged. With <paramref name="isSearchable"/>, the deletion keeps what staff search for.
     /// </remarks>
-    public static Decision<DateTimeOffset> DecideDeletion(SubscriberState state, DateTimeOffset time, bool isFinalized)
+    public static Decision<DateTimeOffset> DecideDeletion(SubscriberState state, DateTimeOffset time, bool isFinalized, bool isSearchable = false)
     {
         if (state.Stored.Deletion is { } done)
             return Decision<DateTimeOffset>.Nothing(StateViews.ToTime(done.AtUnixMs)).EvenIfDeleted();
@@ -35,6 +35,8 @@ internal static class AccountDecider
         subscriber.Feeds.Clear();
         subscriber.Access?.Links.Clear();
         subscriber.Deletion = new StoredAccountDeletion { AtUnixMs = time.ToUnixTimeMilliseconds(), BeforeSequence = state.Sequence };
+        if (isSearchable && state.Stored.Profile is { } profile)
+            subscriber.Deletion.Profile = new StoredProfile { Name = profile.Name, Email = profile.Email, Phone = profile.Phone };
         subscriber.Deletion.Shares.AddRange(StoredShares.InUse(state).Select(grant => grant.Id));
         subscriber.Deletion.SharesToCopy.AddRange(
             StoredShares.InUse(state).Where(grant => StoredShares.Judge(state, grant) == ShareStanding.Open).Select(grant => grant.Id));

@@ -56,11 +56,30 @@ internal sealed partial class AccountErasure(SubscriberLedger subscriber, Subscr
         var mayWait = !ErasedAccounts.IsDue(ledger.Committed, now - Patience);
         foreach (var person in await FindOthersAsync(ledger, mayWait, cancellationToken))
             await TellAsync(person, mayWait, cancellationToken);
+        if (subscriber.Settings.Regions.Allows(Features.SearchableDeletions))
+            await RemoveFromSearchAsync(cancellationToken);
         return await changes.RunAsync(Caller.Service, requestId, DeviceId.Administration, Decide, cancellationToken);
     }
 
     [LoggerMessage(11110, LogLevel.Warning, "Ledger {Ledger} is erased, but another account may keep its name: {Reason}")]
     private static partial void LogNameKept(ILogger logger, LedgerId ledger, string reason);
+
+    private static Decision<int> DecideProfileRemoval(SubscriberState state, DateTimeOffset time)
+    {
+        if (state.Stored.Deletion?.Profile is null || !ErasedAccounts.IsDue(state, time))
+            return Decision<int>.Nothing(0).EvenIfDeleted();
+        var record = AccountRecord.Copy(state);
+        record.Deletion.Profile = null;
+        return Decision<int>.Commit(AccountRecord.ToEntry(record), _ => 0).EvenIfDeleted();
+    }
+
+    // This precedes the erasure, because nothing repeats a step that fails after it.
+    private async Task RemoveFromSearchAsync(CancellationToken cancellationToken)
+    {
+        var requestId = new RequestId(subscriber.Settings.Ids.NextId());
+        await changes.RunAsync(Caller.Service, requestId, DeviceId.Administration, DecideProfileRemoval, cancellationToken);
+        await new ProfileChanges(subscriber, changes).FollowStatusAsync(cancellationToken);
+    }
 
     private Decision<int> Decide(SubscriberState state, DateTimeOffset time)
     {

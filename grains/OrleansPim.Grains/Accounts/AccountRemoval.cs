@@ -92,9 +92,10 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         Decision<DateTimeOffset> Decide(SubscriberState state, DateTimeOffset time)
         {
             before = state;
+            var regions = subscriber.Settings.Regions;
             return caller.Context.OnlyCompletesDeletion
                 ? DecideCompletion(state, time)
-                : AccountDecider.DecideDeletion(state, time, subscriber.Settings.Regions.Allows(Features.OwnerDeletions));
+                : AccountDecider.DecideDeletion(state, time, regions.Allows(Features.OwnerDeletions), regions.Allows(Features.SearchableDeletions));
         }
     }
 

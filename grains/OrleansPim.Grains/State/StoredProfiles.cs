@@ -21,6 +21,7 @@ internal static class StoredProfiles
     public static ByteString NoteOf(SubscriberState state, bool? isEmailConfirmed)
     {
         var note = new StoredProfile(Find(state) ?? new StoredProfile()) { IsSuspended = state.IsSuspended() && !state.IsDeleted };
+        note.Deleted = state.Stored.Deletion?.Profile;
         if (note.Email.Length > 0 && isEmailConfirmed is { } known)
             note.IsEmailConfirmed = known;
         return note.ToByteString();
@@ -33,7 +34,11 @@ internal static class StoredProfiles
         try
         {
             var stored = StoredProfile.Parser.ParseFrom(note);
-            return new ProfileCopy(ToProfile(stored), stored.HasIsEmailConfirmed ? stored.IsEmailConfirmed : null) { IsSuspended = stored.IsSuspended };
+            return new ProfileCopy(ToProfile(stored), stored.HasIsEmailConfirmed ? stored.IsEmailConfirmed : null)
+            {
+                IsSuspended = stored.IsSuspended,
+                Deleted = stored.Deleted is null ? null : ToProfile(stored.Deleted),
+            };
         }
         catch (InvalidProtocolBufferException exception)
         {
@@ -56,4 +61,7 @@ internal sealed record ProfileCopy(SubscriberProfile Profile, bool? IsEmailConfi
 {
     /// <summary>Whether the account is suspended and not deleted.</summary>
     public bool IsSuspended { get; init; }
+
+    /// <summary>The name, address and phone that a deleted account had; <see langword="null"/> for any other account.</summary>
+    public SubscriberProfile? Deleted { get; init; }
 }

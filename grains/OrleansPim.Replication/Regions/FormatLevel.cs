@@ -119,6 +119,9 @@ internal static class Features
     /// <summary>The refusal of a second phone number in a profile. Its check of a rollout would report the refusal.</summary>
     public const FormatLevel OnePhoneNumber = FormatLevel.Version8;
 
+    /// <summary>The name, address and phone of a deleted account, for the search. Its erasure would leave them in the existence record.</summary>
+    public const FormatLevel SearchableDeletions = FormatLevel.Version8;
+
     /// <summary>Shares that wait for the confirmation of their address. It does not know the change that delivers one.</summary>
     public const FormatLevel AwaitedAddresses = FormatLevel.Version8;
 

@@ -51,6 +51,7 @@ internal static class DeskEndpoints
         desk.MapAccessOrders();
         desk.MapProfileOrders();
         desk.MapNumberOrder();
+        desk.MapReturnOrder();
         desk.MapFallback("{**path}", static (DeskVisit visit) => visit.Show(Trouble.NoPage));
     }
 

@@ -4,6 +4,7 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Pages;
 using OrleansPim.Silo.Desk.Frame;
+using OrleansPim.Silo.Subscribers.Search;
 
 namespace OrleansPim.Silo.Desk.Customers;
 
@@ -21,7 +22,11 @@ internal static class CustomerOverview
         var customer = await visit.ReadCustomerAsync();
         var orders = await client.Operator.GetOrdersAsync(customer.Info.Id, visit.Stop);
         if (customer.Info.DeletedAt is not null)
-            return visit.Show<CustomerPage>(customer, new Overview(null, [], orders));
+        {
+            var former = await visit.Get<SubscriberSearch>().ReadFormerProfileAsync(customer.Info, visit.Stop);
+            return visit.Show<CustomerPage>(customer with { Info = customer.Info with { Profile = former } }, new Overview(null, [], orders));
+        }
+
         var before = long.TryParse(visit.Query("before"), NumberStyles.None, CultureInfo.InvariantCulture, out var entry) ? entry : (long?)null;
         var history = await visit.Subscriber.History.ReadAsync(new HistoryRequest { Before = before, Limit = PageLength, WithContents = false }, visit.Stop);
         var offers = visit.Subscriber.History.FindOffersAsync(customer.Info.MassDeletions, time.GetUtcNow(), visit.Stop);

@@ -31,7 +31,9 @@ internal sealed class DeskActions(AdminActions actions, LastPresses presses, Tim
         return await presses.RunOnceAsync($"{Caller.Of(visit.Http).Name} {visit.Id}", id, async () =>
         {
             var press = new Press(detached, await detached.ReadCustomerAsync(), id);
-            var plan = press.Customer.Info.DeletedAt is null ? await order.Prepare(press) : press.Refuse(Trouble.Conflict("deleted"));
+            if (press.Customer.Info.DeletedAt is not null && !order.IsForDeleted)
+                return detached.Show(Trouble.Conflict("deleted"));
+            var plan = await order.Prepare(press);
             if (plan.Refusal is { } refusal)
                 return refusal;
             var action = AdminAction.Of(visit.Http, plan.Kind ?? order.Describe(visit), [visit.Route("id")], reason) with { IsReasonTold = true };

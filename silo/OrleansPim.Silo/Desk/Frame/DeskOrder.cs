@@ -8,7 +8,11 @@ namespace OrleansPim.Silo.Desk.Frame;
 /// <summary>Route metadata that defines how a desk form becomes an admin action (an "order").</summary>
 /// <param name="Describe">Names the action; called once <paramref name="Prepare"/> has accepted the form.</param>
 /// <param name="Prepare">Validates the form and changes nothing. A refusal at this stage is neither audited nor shown to the customer.</param>
-internal sealed record DeskOrder(Func<DeskVisit, ActionKind> Describe, Func<Press, Task<Plan>> Prepare);
+internal sealed record DeskOrder(Func<DeskVisit, ActionKind> Describe, Func<Press, Task<Plan>> Prepare)
+{
+    /// <summary>Whether a deleted account accepts the action.</summary>
+    public bool IsForDeleted { get; init; }
+}
 
 /// <summary>A submitted form (a button press).</summary>
 /// <param name="Visit">The request.</param>
@@ -35,11 +39,12 @@ internal sealed record Plan(Func<Task<IResult>>? Run, IResult? Refusal = null)
 internal static class DeskOrderRoutes
 {
     /// <summary>Maps an admin action whose reason is shown to the customer.</summary>
-    public static void MapOrder(this IEndpointRouteBuilder desk, string pattern, Func<DeskVisit, ActionKind> describe, Func<Press, Task<Plan>> prepare)
-    {
-        var order = new DeskOrder(describe, prepare);
+    public static void MapOrder(this IEndpointRouteBuilder desk, string pattern, Func<DeskVisit, ActionKind> describe, Func<Press, Task<Plan>> prepare) =>
+        desk.MapOrder(pattern, new DeskOrder(describe, prepare));
+
+    /// <summary>Maps an admin action.</summary>
+    public static void MapOrder(this IEndpointRouteBuilder desk, string pattern, DeskOrder order) =>
         desk.MapPost(pattern, (DeskVisit visit, DeskActions actions) => actions.RunAsync(visit, order)).WithMetadata(ActionRoute.Mark, order);
-    }
 
     /// <summary>Maps an admin action whose validation needs only the customer data that is already loaded.</summary>
     public static void MapOrder(this IEndpointRouteBuilder desk, string pattern, Func<DeskVisit, ActionKind> describe, Func<Press, Plan> prepare) =>

@@ -76,6 +76,9 @@ internal readonly struct IndexEntry
         return new IndexEntry([], profile.Email is { } address ? HashOf(address) | rank : NoEmail, Encoding.UTF8.GetBytes(lines), isSuspended);
     }
 
+    /// <summary>Creates the entry of a deleted account. A search finds its former profile, but no mail or sign-in finds its address.</summary>
+    public static IndexEntry OfDeleted(string id, SubscriberProfile former) => new([], NoEmail, Of(id, former).Text);
+
     /// <summary>A hash of an address, ignoring case. It differs between processes, so a user cannot choose an address that collides.</summary>
     /// <returns>Never <see cref="NoEmail"/>.</returns>
     public static int HashOf(string address) =>

@@ -201,6 +201,8 @@ internal sealed class SubscriberIndex(
     {
         var copy = await profiles.ReadAsync(id, cancellationToken);
         Interlocked.Increment(ref _listed);
+        if (copy?.Deleted is { } former)
+            return IndexEntry.OfDeleted(id, former);
         return IndexEntry.Of(id, copy?.Profile, copy?.IsEmailConfirmed, copy is { IsSuspended: true });
     }
 

@@ -3,6 +3,7 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.State;
 using OrleansPim.Silo.Monitoring.Capacity;
 
 namespace OrleansPim.Silo.Subscribers.Search;
@@ -52,6 +53,14 @@ internal sealed class SubscriberSearch(
         return new SearchResult([.. found.Take(limit)], proposed.Count > limit || found.Count > limit, isComplete && isSure, view.Count);
     }
 
+    /// <summary>Reads the name, address and phone that a deleted account had.</summary>
+    /// <exception cref="UnavailableException">They cannot be read now.</exception>
+    public async Task<SubscriberProfile> ReadFormerProfileAsync(SubscriberInfo deleted, CancellationToken cancellationToken)
+    {
+        var (_, copy) = await profiles.ReadCopyAsync(deleted.Id.Value, cancellationToken);
+        return FormerProfileOf(deleted, copy);
+    }
+
     private static bool Matches(SearchQuery query, FoundSubscriber found)
     {
         SubscriberProfile[] profiles = [found.Profile, found.Profile with { Phone = found.OtherNumber }];
@@ -65,6 +74,15 @@ internal sealed class SubscriberSearch(
         {
             OtherNumber = phone.Other,
         };
+    }
+
+    private SubscriberProfile FormerProfileOf(SubscriberInfo deleted, ProfileCopy? copy)
+    {
+        if (copy?.Deleted is not { } former || deleted.DeletedAt + ErasedAccounts.Grace <= time.GetUtcNow())
+            return SubscriberProfile.Empty;
+
+        // The number has a new holder, who may also have got the address.
+        return deleted.IsRecycled ? new SubscriberProfile { Name = former.Name } : former;
     }
 
     // The index has only the profiles, which may lack the account's number.
@@ -110,6 +128,8 @@ internal sealed class SubscriberSearch(
         {
             var info = await client.Operator.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken)
                 .WaitAsync(Patience, time, cancellationToken);
+            if (info.DeletedAt is not null)
+                return Describe(info, FormerProfileOf(info, copy));
             return Describe(info, info.Profile ?? copy?.Profile ?? SubscriberProfile.Empty);
         }
         catch (Exception exception) when (exception is PimException or TimeoutException)

@@ -271,6 +271,24 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         async Task<string> CheckAsync() => (await CommandLine.RunAsync(desk.Node, "subscriber", "check-numbers")).Output;
     }
 
+    [Theory, InlineData("robbed", "Restore and secure", false), InlineData("regretful", "Restore with its passwords", true)]
+    public async Task Deleted_account_is_found_and_returned(string id, string button, bool isLetIn)
+    {
+        var customer = await desk.NewCustomerAsync(id, $"Ylva {id}sson");
+        await customer.AddContactsAsync(2);
+        await customer.Subscriber.DeleteAccountAsync(Stop);
+        using var browser = await desk.SignInAsync();
+
+        var page = await browser.GetAsync($"/desk?q={id}sson");
+        Assert.Matches($"Ylva {id}sson .*{id}@example.org .*This account was deleted", page.Text);
+        var done = await browser.PressAsync(page, button, Why);
+
+        Assert.StartsWith("Account restored", done.Notice, StringComparison.Ordinal);
+        Assert.Equal((isLetIn, 2), (await customer.IsLetInAsync(), await customer.CountAsync(CollectionId.Contacts)));
+        Assert.Equal(AccountStatus.Active, (await customer.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, Stop)).Status);
+        Assert.Equal(AccountOrderKinds.ReturnAccount, Assert.Single(await customer.ReadOrdersAsync()).Kind);
+    }
+
     [Fact]
     public async Task Mass_deletion_is_brought_back_once_and_that_is_undone()
     {

@@ -48,8 +48,9 @@ public sealed class SubscriberSearchTests : IAsyncLifetime
         Assert.Single(await FindAsync("garcia"));
 
         await Subscriber("k1").DeleteAccountAsync(Stop);
-        Assert.Empty(await FindAsync("garcia"));
-        Assert.True(Assert.Single(await FindAsync("K1")).IsDeleted);
+        foreach (var text in (string[])["K1", "garcia", "nora@example.org", "0171 1234567"])
+            Assert.True(Assert.Single(await FindAsync(text)).IsDeleted);
+        Assert.Empty(new EmailTable(Service<SubscriberIndex>().View).Find("nora@example.org"));
 
         await Subscriber("k1").ReturnAccountAsync(Stop);
         Assert.Single(await FindAsync("nora@example.org"));
