@@ -123,14 +123,20 @@ internal static class GoingBack
             : throw new InvalidException(InvalidReason.Argument, "Specify each mass deletion by the number of the entry before it.")),
     ];
 
+    private static string TitleOf(Words words, UndoResult result)
+    {
+        if (result.Counts.All(count => count.Change == ChangeKind.Added))
+            return words.Count("desk.back.done", result.Counts.Items().Total(), words.Things(result.Counts));
+        if (result.Counts.All(count => count.Change == ChangeKind.Removed))
+            return words["desk.back.undone.removed", words.Things(result.Counts)];
+        return words["desk.back.undone", words.Changes(result.Counts)];
+    }
+
     private static IResult Tell(Press press, UndoResult result)
     {
         if (result.Span is not { } span)
             return press.Visit.Show(Trouble.Conflict("nothing"));
         var words = press.Words;
-        var title = result.Counts.All(count => count.Change == ChangeKind.Added)
-            ? words.Count("desk.back.done", result.Counts.Items().Total(), words.Things(result.Counts))
-            : words["desk.back.undone", words.Changes(result.Counts)];
         string?[] sentences =
         [
             result.Kept > 0 ? words.Count("desk.back.skipped", result.Kept) : null,
@@ -140,7 +146,7 @@ internal static class GoingBack
             words["desk.back.follows"],
         ];
         var undo = new Reversal(span, null, OnlyRemovals: false).OrderOf(press.Customer.Path);
-        return press.Tell(new Done(title, string.Join(' ', sentences.OfType<string>())) { Undo = undo });
+        return press.Tell(new Done(TitleOf(words, result), string.Join(' ', sentences.OfType<string>())) { Undo = undo });
     }
 }
 

@@ -303,8 +303,9 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         Assert.StartsWith("25 contacts restored", done.Notice, StringComparison.Ordinal);
         Assert.DoesNotContain("Restore 25", done.Text, StringComparison.Ordinal);
         await customer.AddContactsAsync(1, "later");
-        await browser.PressAsync(done, "Undo", Why);
+        var undone = await browser.PressAsync(done, "Undo", Why);
 
+        Assert.StartsWith("This undo deleted 25 contacts", undone.Notice, StringComparison.Ordinal);
         Assert.Equal(6, await customer.CountAsync(CollectionId.Contacts));
         Assert.Equal(["restore", "undo"], (await customer.ReadOrdersAsync()).Select(order => order.Kind));
     }

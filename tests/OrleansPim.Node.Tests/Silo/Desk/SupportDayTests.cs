@@ -91,7 +91,7 @@ public sealed class SupportDayTests(DeskNode desk, SharedChromium chromium) : IC
         await call.InspectAsync("desk-restore");
         await call.OrderAsync("The tablet added everybody again");
 
-        await call.EndAsync("Changes undone: 40 contacts deleted", "desk-undone", pages: 4);
+        await call.EndAsync("This undo deleted 40 contacts", "desk-undone", pages: 4);
         Assert.Equal(40, await customer.CountAsync(CollectionId.Contacts));
         Assert.NotNull(await customer.Subscriber.GetItemAsync(CollectionId.Contacts, new ItemName("private-0.vcf"), Stop));
     }
