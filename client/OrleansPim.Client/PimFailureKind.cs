@@ -3,7 +3,7 @@ namespace OrleansPim.Client;
 /// <summary>What a front end should tell its phone after an exception. The phone keeps its copy and its unsent changes in every case.</summary>
 public enum PimFailureKind
 {
-    /// <summary>Retry later: the service is unavailable, withholds the data, or does not know whether a change has committed.</summary>
+    /// <summary>Retry later: the service is unavailable or busy, withholds the data, or does not know whether a change has committed.</summary>
     /// <remarks>It includes holds and paused listings, which <see cref="PimOutcomes.RefusalOf"/> tells apart from an outage.</remarks>
     Unavailable,
 
@@ -13,7 +13,7 @@ public enum PimFailureKind
     /// <summary>The credential lacks the right.</summary>
     NotAllowed,
 
-    /// <summary>The sync position has expired, so the phone must sync from the beginning.</summary>
+    /// <summary>The sync position has expired or is invalid, such as after a new key, so the phone must sync from the beginning.</summary>
     PositionExpired,
 
     /// <summary>The item or the request is too large.</summary>

@@ -8,10 +8,11 @@ public static class PimOutcomes
     {
         InvalidException { Reason: InvalidReason.CredentialRevoked } => PimFailureKind.SignedOut,
         InvalidException { Reason: InvalidReason.NotAuthorized } => PimFailureKind.NotAllowed,
-        InvalidException { Reason: InvalidReason.PositionExpired } => PimFailureKind.PositionExpired,
+        InvalidException { Reason: InvalidReason.PositionExpired or InvalidReason.Position } => PimFailureKind.PositionExpired,
         InvalidException { Reason: InvalidReason.TooLarge } => PimFailureKind.TooLarge,
         InvalidException { Reason: InvalidReason.AccountSuspended or InvalidReason.UploadLimit } => PimFailureKind.Paused,
-        InvalidException { Reason: not InvalidReason.ContentMissing } => PimFailureKind.Invalid,
+        InvalidException { Reason: InvalidReason.ContentMissing or InvalidReason.RateLimited or InvalidReason.HistoryReadLimit } => PimFailureKind.Unavailable,
+        InvalidException => PimFailureKind.Invalid,
         PimException => PimFailureKind.Unavailable,
         _ => null,
     };

@@ -111,7 +111,13 @@ public static class FrontEnd
                 http.Response.Headers.WWWAuthenticate = "Basic realm=\"OrleansPim\"";
             if ((status == 429 ? TimeSpan.FromMinutes(5) : CallPolicy.RetryAfterOf(failure)) is { } wait)
                 http.Response.Headers.RetryAfter = Math.Ceiling(wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);
-            await Results.Problem(status == 503 ? "Retry later." : failure.Message, statusCode: status).ExecuteAsync(http);
+            var detail = status switch
+            {
+                410 => "Sync again without a position. Keep the local copy until the last page.",
+                503 => "Retry later.",
+                _ => failure.Message,
+            };
+            await Results.Problem(detail, statusCode: status).ExecuteAsync(http);
         }
     }
 }

@@ -12,6 +12,7 @@ using Microsoft.Extensions.Logging;
 using OrleansPim.Client;
 using OrleansPim.Client.Testing;
 using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 
@@ -229,6 +230,24 @@ public sealed class FrontEndTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Position_that_fails_its_check_tells_the_phone_to_sync_again()
+    {
+        // Another collection's position fails the same check as one that was signed with a former key.
+        var foreign = (await CatchUpAsync(null, "collection=photos")).Position;
+
+        foreach (var position in (string[])[foreign, foreign[..^1], string.Empty])
+        {
+            using var response = await _phone.GetAsync($"/changes?{Contacts}&position={position}", Stop);
+            Assert.Equal(HttpStatusCode.Gone, response.StatusCode);
+            Assert.Contains("Sync again", await response.Content.ReadAsStringAsync(Stop), StringComparison.Ordinal);
+        }
+    }
+
+    [Theory, InlineData(InvalidReason.RateLimited), InlineData(InvalidReason.HistoryReadLimit), InlineData(InvalidReason.ContentMissing)]
+    public void Transient_refusal_counts_as_unavailable(InvalidReason reason) =>
+        Assert.Equal(PimFailureKind.Unavailable, PimOutcomes.KindOf(new InvalidException(reason, "Try again later.")));
+
+    [Fact]
     public async Task Change_is_followed()
     {
         await PutAsync("a");
@@ -260,7 +279,6 @@ public sealed class FrontEndTests : IAsyncLifetime
     public async Task Bad_input_is_400_and_a_wrong_password_401()
     {
         Assert.Equal(HttpStatusCode.BadRequest, (await _phone.PutAsync($"/items/a.vcf?{Contacts}", new StringContent("hello"), Stop)).StatusCode);
-        Assert.Equal(HttpStatusCode.BadRequest, (await _phone.GetAsync($"/changes?{Contacts}&position=", Stop)).StatusCode);
         SignIn("wrong");
         Assert.Equal(HttpStatusCode.Unauthorized, (await _phone.GetAsync($"/changes?{Contacts}", Stop)).StatusCode);
     }
