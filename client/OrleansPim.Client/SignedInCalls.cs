@@ -29,6 +29,16 @@ public static class SignedInCalls
         this ISubscriberClient client, CollectionId collection, ItemName name, ETag? ifMatch = null, CancellationToken cancellationToken = default) =>
         client.ChangeAsync([new DeleteItem { Collection = collection, Name = name, IfMatch = ifMatch }], cancellationToken);
 
+    /// <summary>Deletes an item under an idempotency key, so that a retry returns the first result. Without one, a new key is generated.</summary>
+    public static Task<ChangeResult> DeleteItemAsync(
+        this ISubscriberClient client, CollectionId collection, ItemName name, ETag? ifMatch, RequestId? requestId,
+        CancellationToken cancellationToken = default)
+    {
+        var deletion = new DeleteItem { Collection = collection, Name = name, IfMatch = ifMatch };
+        var request = new ChangeRequest { RequestId = requestId ?? RequestIds.Next(), Device = DeviceOf(client), Changes = [deletion] };
+        return client.ChangeAsync(request, cancellationToken);
+    }
+
     /// <summary>Lists the collections for a device, which may delete those that the list lacks.</summary>
     /// <exception cref="UnavailableException">The list is paused, because a restore or a recovery may have lost collections.</exception>
     public static async Task<IReadOnlyList<CollectionInfo>> ListCollectionsAsync(this ISubscriberClient client, CancellationToken cancellationToken = default)

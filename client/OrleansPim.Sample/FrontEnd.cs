@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Net.ServerSentEvents;
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.Net.Http.Headers;
 using OrleansPim.Client;
@@ -38,6 +40,7 @@ public static class FrontEnd
             MustNotExist = request.Headers.IfNoneMatch == "*",
             Length = request.ContentLength,
             ContentType = request.ContentType,
+            RequestId = RequestIdOf(caller, request),
         };
         var result = await caller.Client.WriteItemAsync(write, request.Body, stop);
         return result.IsCommitted ? Results.Ok(result.Outcomes[0]) : Refuse(result.Refusal!.Reason, result.HasFailedPrecondition());
@@ -47,7 +50,7 @@ public static class FrontEnd
     {
         if (request.Headers.IfNoneMatch.Count > 0)
             return Results.Problem("A deletion takes only If-Match.", statusCode: 400);
-        var result = await caller.Client.DeleteItemAsync(collection, name, IfMatchOf(request), stop);
+        var result = await caller.Client.DeleteItemAsync(collection, name, IfMatchOf(request), RequestIdOf(caller, request), stop);
         return result.IsCommitted ? Results.Ok(result.Outcomes[0]) : Refuse(result.Refusal!.Reason, result.HasFailedPrecondition());
     }
 
@@ -85,6 +88,16 @@ public static class FrontEnd
     }
 
     private static ETag? IfMatchOf(HttpRequest request) => request.Headers.IfMatch.Count > 0 ? ETag.Parse(request.Headers.IfMatch.ToString()) : null;
+
+    // All devices of an account share its request ids, so a key counts only for one device and one URL.
+    private static RequestId? RequestIdOf(Caller caller, HttpRequest request)
+    {
+        var key = request.Headers["Idempotency-Key"].ToString();
+        if (key.Length == 0)
+            return null;
+        var scoped = $"{caller.Client.Device}\n{request.Method}\n{request.Path}{request.QueryString}\n{key}";
+        return new RequestId(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes(scoped)).AsSpan(0, 16)));
+    }
 
     private static int? StatusOf(Exception failure) => PimOutcomes.KindOf(failure) switch
     {

@@ -163,6 +163,25 @@ public sealed class FrontEndTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Retry_with_the_same_idempotency_key_gets_the_first_result()
+    {
+        var headers = _phone.DefaultRequestHeaders;
+        headers.Add("Idempotency-Key", "first");
+        headers.IfNoneMatch.Add(EntityTagHeaderValue.Any);
+        _pim.Answer(NextAnswer.UnknownButDone);
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await PutAsync("a")).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await PutAsync("a")).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await PutAsync("b")).StatusCode);
+
+        headers.IfNoneMatch.Clear();
+        _pim.Answer(NextAnswer.UnknownButDone);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await _phone.DeleteAsync($"/items/a.vcf?{Contacts}", Stop)).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await _phone.DeleteAsync($"/items/a.vcf?{Contacts}", Stop)).StatusCode);
+        Assert.Equal(["b.vcf"], Names(await CatchUpAsync(null)));
+    }
+
+    [Fact]
     public async Task Contact_with_a_portrait_is_stored_and_read()
     {
         var card = Card("p", $"PHOTO;ENCODING=b;TYPE=JPEG:{new string('A', 20_000)}\r\n");
