@@ -130,6 +130,9 @@ internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFa
     public Task<bool> ForgetBrowserAsync(RequestId browser, DeviceId by, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.ForgetBrowserAsync(browser, by, cancellationToken));
 
+    public Task<bool> EndSessionsAsync(DeviceId device, long stamp, DateTimeOffset before, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.EndSessionsAsync(device, stamp, before, cancellationToken));
+
     public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.SignInByLinkAsync(secret, attempt, cancellationToken));
 

@@ -149,6 +149,10 @@ public sealed class SubscriberAccess
     public Task<bool> ForgetBrowserAsync(RequestId browser, DeviceId by, CancellationToken cancellationToken = default) =>
         Calls().ExecuteLongAsync(_grain, (grain, token) => grain.ForgetBrowserAsync(browser, by, token), isChange: true, cancellationToken);
 
+    /// <inheritdoc cref="IAccountSecurityGrain.EndSessionsAsync"/>
+    internal Task<bool> EndSessionsAsync(DeviceId device, long stamp, DateTimeOffset before, CancellationToken cancellationToken) =>
+        Calls().ExecuteLongAsync(_grain, (grain, token) => grain.EndSessionsAsync(device, stamp, before, token), isChange: true, cancellationToken);
+
     /// <inheritdoc cref="ISubscriberGrain.SignInByLinkAsync"/>
     public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken = default) =>
         Calls().ExecuteLongAsync(_grain, (grain, token) => grain.SignInByLinkAsync(secret, attempt, token), isChange: true, cancellationToken);

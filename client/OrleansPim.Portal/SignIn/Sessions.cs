@@ -6,7 +6,7 @@ using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.SignIn;
 
-/// <summary>Issues and checks session cookies. A cookie is valid only while its device is. Gateways store no session state.</summary>
+/// <summary>Issues and checks session cookies. A cookie is valid only while its device is, and until a sign-out. Gateways store no sessions.</summary>
 /// <remarks>
 /// A remembered browser has a second, lasting cookie, which counts only while the ledger lists the browser. It keeps its own device, so an owner's password
 /// that is entered for one action does not give the browser an owner's rights for months.
@@ -52,7 +52,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies) : IKnown
     public async Task<Visit?> BeginAsync(Guest guest, SubscriberId id, DeviceInfo device, DateTimeOffset authenticatedAt, string? language)
     {
         var info = await client.Operator.Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, guest.Cancellation);
-        var session = new Session(id.Value, device.Id.Value, device.CreatedAt, device.Stamp, guest.Words.Now, IsTyped: true)
+        var session = new Session(id.Value, device.Id.Value, device.CreatedAt, device.Stamp, StartOf(guest, info, device), IsTyped: true)
         {
             AuthenticatedAt = authenticatedAt < guest.Words.Now ? authenticatedAt : guest.Words.Now,
             Language = language,
@@ -67,19 +67,20 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies) : IKnown
         return new Visit(guest, ClientOf(session), session, info);
     }
 
-    /// <summary>Deletes the cookies, and then revokes a remembered browser, so that no copy of them works either.</summary>
-    /// <exception cref="PimException">The cookies are deleted, but the ledger may still list the browser.</exception>
+    /// <summary>Deletes the cookies, and then ends them in the ledger, so that no copy of them works either.</summary>
+    /// <remarks>The device's other sessions end too, except those of other remembered browsers.</remarks>
+    /// <exception cref="PimException">The cookies are deleted, but their copies may still work.</exception>
     public async Task EndAsync(Guest guest)
     {
         SessionCookie.Delete(guest.Http);
         BrowserCookie.Delete(guest.Http);
-        if ((Read(guest, BrowserCookie) ?? Read(guest, SessionCookie)) is not { Browser: { } browser } session)
+        if (ReadUnexpired(guest, SessionCookie) is { } session)
+            await EndSessionsOfDeviceAsync(guest, session);
+        if ((Read(guest, BrowserCookie) ?? Read(guest, SessionCookie)) is not { Browser: { } browser } remembered)
             return;
-
-        // Not cancellable, since a second click aborts this request. It uses the operator's client: the account may refuse the credential for now.
-        var subscriber = client.Operator.Subscriber(SubscriberId.Parse(session.Subscriber));
+        var subscriber = ClientForSignOut(remembered);
         if ((await FindInfoAsync(subscriber, CancellationToken.None))?.SignIn is not null)
-            await subscriber.Access.ForgetBrowserAsync(new RequestId(browser), new DeviceId(session.Device), CancellationToken.None);
+            await subscriber.Access.ForgetBrowserAsync(new RequestId(browser), new DeviceId(remembered.Device), CancellationToken.None);
     }
 
     /// <summary>Keeps a session after it has changed the address, which ends a browser that a sign-in link had remembered.</summary>
@@ -134,10 +135,25 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies) : IKnown
         return (null, end);
     }
 
-    // An older silo lists no browsers. A session then counts as an ordinary one, and the lasting cookie does not count.
-    private static bool Stands(Cookie cookie, Session session, SubscriberInfo info) => info.Devices.Any(session.IsOf)
-        && info.SignIn?.HasMailStamp(session.MailStamp) is not false
-        && (session.FindBrowser(info) is not null || (cookie == SessionCookie && (session.Browser is null || info.SignIn is null)));
+    private static bool Stands(Cookie cookie, Session session, SubscriberInfo info)
+    {
+        if (info.Devices.FirstOrDefault(session.IsOf) is not { } device || info.SignIn?.HasMailStamp(session.MailStamp) is false)
+            return false;
+        if (session.FindBrowser(info) is not null)
+            return true;
+
+        // An older silo lists no browsers. A session then counts as an ordinary one, and the lasting cookie does not count.
+        var isOrdinary = cookie == SessionCookie && (session.Browser is null || info.SignIn is null);
+        var isSignedOut = session.Since < device.SessionsValidFrom;
+        return isOrdinary && !isSignedOut;
+    }
+
+    // The last sign-out may have passed a gateway whose clock is ahead.
+    private static DateTimeOffset StartOf(Guest guest, SubscriberInfo info, DeviceInfo device)
+    {
+        var signedOut = info.Devices.FirstOrDefault(one => one.Id == device.Id)?.SessionsValidFrom;
+        return signedOut > guest.Words.Now ? signedOut.Value : guest.Words.Now;
+    }
 
     private static async Task<SubscriberInfo?> FindInfoAsync(SubscriberClient subscriber, CancellationToken cancellationToken)
     {
@@ -156,7 +172,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies) : IKnown
         ProviderOffer.RequirePasswords(guest);
         var subscriber = client.Bind(new CallerCredential(info.Id, device.Id, device.Stamp) { MailStamp = mailStamp }, isForPerson: true);
         var remembered = ReadUnexpired(guest, BrowserCookie);
-        var session = new Session(info.Id.Value, device.Id.Value, device.CreatedAt, device.Stamp, guest.Words.Now, isTyped)
+        var session = new Session(info.Id.Value, device.Id.Value, device.CreatedAt, device.Stamp, StartOf(guest, info, device), isTyped)
         {
             MailStamp = mailStamp,
             Language = Language.Find(guest.Query("lang"))?.Code ?? Read(guest)?.Language,
@@ -183,6 +199,23 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies) : IKnown
         Write(guest, SessionCookie, session);
         return new Visit(guest, ClientOf(session), session, info);
     }
+
+    // Not cancellable, since a second click aborts the request.
+    private async Task EndSessionsOfDeviceAsync(Guest guest, Session session)
+    {
+        var subscriber = ClientForSignOut(session);
+        var info = await FindInfoAsync(subscriber, CancellationToken.None);
+
+        // The copy of an ended cookie must not end the sessions that have begun since.
+        if (info is not { SignIn.CanEndSessions: true } || !Stands(SessionCookie, session, info))
+            return;
+        var device = info.Devices.First(session.IsOf);
+        var latest = session.Since > guest.Words.Now ? session.Since : guest.Words.Now;
+        await subscriber.Access.EndSessionsAsync(device.Id, device.Stamp, latest.AddMilliseconds(1), CancellationToken.None);
+    }
+
+    // The operator's client, because the account may refuse the credential for now.
+    private SubscriberClient ClientForSignOut(Session session) => client.Operator.Subscriber(SubscriberId.Parse(session.Subscriber));
 
     private SignedInClient ClientOf(Session session) => client.Bind(session.ToCredential(), isForPerson: true);
 

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace OrleansPim.Contracts.Access;
 
-/// <summary>The methods of <see cref="ISubscriberGrain"/> that secure an account and add a phone. They throw as that interface documents.</summary>
+/// <summary>The methods of <see cref="ISubscriberGrain"/> that end access, and add a phone. They throw as that interface documents.</summary>
 [Alias("pim.IAccountSecurityGrain")]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IAccountSecurityGrain : IGrainWithStringKey
@@ -16,6 +16,17 @@ public interface IAccountSecurityGrain : IGrainWithStringKey
     /// <exception cref="InvalidException">The upgrade to 0.7.0 is not finalized.</exception>
     [Alias("Secure")]
     Task<RefusalReason?> SecureAsync(RequestId requestId, DeviceId by, CancellationToken cancellationToken);
+
+    /// <summary>Ends a device's sessions in the web portal, by raising its <see cref="DeviceInfo.SessionsValidFrom"/>. Idempotent.</summary>
+    /// <param name="device">The device.</param>
+    /// <param name="stamp">Its <see cref="DeviceInfo.Stamp"/>.</param>
+    /// <param name="before">The sessions that began earlier end. It counts in whole milliseconds, and at most a day ahead.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns><see langword="false"/> if the account has no such device.</returns>
+    /// <exception cref="InvalidException">The upgrade to 0.8.0 is not finalized.</exception>
+    [Alias("EndSessions")]
+    Task<bool> EndSessionsAsync(DeviceId device, long stamp, DateTimeOffset before, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This implementation stores no sign-outs.");
 
     /// <summary>Adds a phone that can use all data, and does not own the account.</summary>
     /// <param name="attempt">A random id. A repeated call returns the same password, so the id must be kept secret.</param>

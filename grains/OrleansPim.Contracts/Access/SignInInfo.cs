@@ -26,6 +26,10 @@ public sealed record SignInInfo(
     [Id(56)]
     public Guid? ProviderIdentity { get; init; }
 
+    /// <summary>Gets a value indicating whether a sign-out is stored, which needs a finalized upgrade to 0.8.0.</summary>
+    [Id(62)]
+    public bool CanEndSessions { get; init; }
+
     /// <summary>Determines whether a credential with this <see cref="CallerCredential.MailStamp"/> is still valid.</summary>
     public bool HasMailStamp(long stamp) => stamp == 0 || MailStamp == 0 || stamp == MailStamp;
 }

@@ -47,6 +47,13 @@ public sealed record DeviceInfo(
     public DeviceScope Scope { get; init; }
 
     /// <summary>
+    /// Gets the time of the last sign-out in the web portal, or <see langword="null"/>. The portal refuses the device's earlier sessions, except those of
+    /// remembered browsers.
+    /// </summary>
+    [Id(226)]
+    public DateTimeOffset? SessionsValidFrom { get; init; }
+
+    /// <summary>
     /// Gets a value indicating whether the device may delete the account and set up ways to own it: recovery codes, the account password, and the address to
     /// which links are sent.
     /// </summary>

@@ -162,6 +162,13 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     public Task<bool> ForgetBrowserAsync(Caller caller, RequestId browser, DeviceId by, CancellationToken cancellationToken) =>
         RunAsync(caller, NewRequest(), by, (state, time) => PortalLinks.DecideForget(state, browser, time), cancellationToken);
 
+    /// <inheritdoc cref="IAccountSecurityGrain.EndSessionsAsync"/>
+    public Task<bool> EndSessionsAsync(Caller caller, DeviceId device, long stamp, DateTimeOffset before, CancellationToken cancellationToken)
+    {
+        RequireVersion8(Features.EndedSessions);
+        return RunAsync(caller, NewRequest(), device, (state, time) => SessionEnds.Decide(state, device, stamp, before, time), cancellationToken);
+    }
+
     /// <inheritdoc cref="ISubscriberGrain.SignInByLinkAsync"/>
     public async Task<LinkSignIn?> SignInByLinkAsync(Caller caller, string secret, RequestId attempt, CancellationToken cancellationToken)
     {
@@ -197,6 +204,14 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
             return;
         throw new InvalidException(
             InvalidReason.UpgradeNotFinalized, "Securing an account needs version 0.7.0. Upgrade all processes, and then run: pim upgrade finalize");
+    }
+
+    private void RequireVersion8(FormatLevel feature)
+    {
+        if (subscriber.Settings.Regions.Allows(feature))
+            return;
+        throw new InvalidException(
+            InvalidReason.UpgradeNotFinalized, "This call needs version 0.8.0. Upgrade all processes, and then run: pim upgrade finalize");
     }
 
     private Task<TResult> SignInAsync<TResult>(

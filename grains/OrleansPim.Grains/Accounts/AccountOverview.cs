@@ -43,6 +43,7 @@ internal static class AccountOverview
             SignIn = PortalLinks.Describe(state, subscriber.Settings.Time.GetUtcNow()) with
             {
                 IsRememberingOff = !subscriber.Settings.Regions.Allows(Features.RememberedBrowsers),
+                CanEndSessions = subscriber.Settings.Regions.Allows(Features.EndedSessions),
             },
         };
         return PhotoScope.FindDevice(caller, state) is { } device ? PhotoScope.Reduce(info, device) : info;

@@ -11,6 +11,9 @@ internal static class AccessViews
     /// <summary>The stored purposes of links that stand for a remembered browser, and for a sign-in link that was just used.</summary>
     public const int BrowserPurpose = 64, UsedSignInPurpose = 65;
 
+    /// <summary>The stamp of a <see cref="StoredSessionEnd"/> that applies to every device.</summary>
+    public const long AllDevices = 0;
+
     private static readonly StoredAccess Nothing = new();
 
     /// <summary>The stored access record. Never modify it.</summary>
@@ -30,8 +33,13 @@ internal static class AccessViews
             : null;
 
     /// <summary>Describes a device with its current rights. Once an account password exists, the first device has only a phone's rights.</summary>
-    public static DeviceInfo Describe(this SubscriberState state, StoredDevice device) =>
-        device.ToInfo() is var info && info.Kind == DeviceKind.First && state.Access().HasOwnPassword ? info with { Kind = DeviceKind.Phone } : info;
+    public static DeviceInfo Describe(this SubscriberState state, StoredDevice device)
+    {
+        var info = device.ToInfo();
+        if (info.Kind == DeviceKind.First && state.Access().HasOwnPassword)
+            info = info with { Kind = DeviceKind.Phone };
+        return FindSessionEnd(state.Access(), info.Stamp) is { } end ? info with { SessionsValidFrom = end } : info;
+    }
 
     /// <summary>When staff made the password from which a device's is derived, in Unix milliseconds; <see langword="null"/> if staff made none.</summary>
     public static long? StaffOrigin(this StoredDevice device) =>
@@ -46,6 +54,20 @@ internal static class AccessViews
 
     /// <summary>A short hash; never 0.</summary>
     public static long Digest(string text) => BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))) | 1;
+
+    // Every call of a device passes here, so it allocates nothing.
+    private static DateTimeOffset? FindSessionEnd(StoredAccess access, long stamp)
+    {
+        var latest = 0L;
+        for (var index = 0; index < access.SessionEnds.Count; index++)
+        {
+            var end = access.SessionEnds[index];
+            if (end.DeviceStamp == stamp || end.DeviceStamp == AllDevices)
+                latest = Math.Max(latest, end.BeforeUnixMs);
+        }
+
+        return latest == 0 ? null : StateViews.ToTime(latest);
+    }
 
     private static bool IsRemembered(SubscriberState state, RequestId browser) => state.Access().Links.Any(link =>
         link.IsOfPortal() && link.Purpose == BrowserPurpose && link.Epoch == state.Stored.Epoch && link.Hash == FormerEpochs.ToBytes(browser.Value)

@@ -16,7 +16,7 @@ namespace OrleansPim.Grains.State;
 /// </remarks>
 internal static class AccountRecord
 {
-    /// <summary>The budget for one-time links, remembered browsers, recovery codes, claims, signed-out devices and failed sign-ins.</summary>
+    /// <summary>The budget for one-time links, remembered browsers, recovery codes, claims, sign-outs and failed sign-ins.</summary>
     public const int MaximumAccessBytes = 6 * 1024;
 
     /// <summary>The budget for grants. Later answers and changes may add up to 8 bytes to each.</summary>
@@ -59,6 +59,7 @@ internal static class AccountRecord
 
     /// <summary>
     /// Drops the oldest failed sign-ins, then signed-out devices, then remembered browsers and mailed links: a revocation must never fail for lack of space.
+    /// As a last resort it merges the oldest sign-outs of browsers into one for all devices, since dropping one would revive its sessions.
     /// </summary>
     public static void TrimAccess(StoredAccess access)
     {
@@ -68,6 +69,12 @@ internal static class AccountRecord
             access.SignedOut.RemoveAt(access.SignedOut.Count - 1);
         while (access.CalculateSize() > MaximumAccessBytes && access.Links.FirstOrDefault(link => link.IsOfPortal()) is { } oldest)
             access.Links.Remove(oldest);
+        while (access.SessionEnds.Count > 1 && access.CalculateSize() > MaximumAccessBytes)
+        {
+            var later = Math.Max(access.SessionEnds[0].BeforeUnixMs, access.SessionEnds[1].BeforeUnixMs);
+            access.SessionEnds.RemoveAt(0);
+            access.SessionEnds[0] = new StoredSessionEnd { DeviceStamp = AccessViews.AllDevices, BeforeUnixMs = later };
+        }
     }
 
     private static int FeedBytes(StoredSubscriber record) => SizeOf(record.CalendarLinks) + SizeOf(record.Feeds);

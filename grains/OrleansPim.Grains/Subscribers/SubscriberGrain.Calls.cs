@@ -197,6 +197,10 @@ internal sealed partial class SubscriberGrain
         ServeAsync(caller => RunRevocationAsync(() => _access.ForgetBrowserAsync(caller, browser, by, cancellationToken)));
 
     [Allows(Callers.Account)]
+    public Task<bool> EndSessionsAsync(DeviceId device, long stamp, DateTimeOffset before, CancellationToken cancellationToken) =>
+        ServeAsync(caller => RunRevocationAsync(() => _access.EndSessionsAsync(caller, device, stamp, before, cancellationToken)));
+
+    [Allows(Callers.Account)]
     public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
         ServeAsync(caller => _access.SignInByLinkAsync(caller, secret, attempt, cancellationToken));
 

@@ -70,6 +70,27 @@ public sealed class RememberedBrowserTests(AccountHost host)
     }
 
     [Fact]
+    public async Task Sign_out_ends_the_copy_of_a_session_but_no_remembered_browser_other_password_or_later_session()
+    {
+        var phone = await host.Gateway.NewPhoneAsync();
+        using FormClient remembered = await RememberAsync(phone), tablet = await host.Gateway.SignInAsync(await host.AddAsync(phone, "Tablet"));
+        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false }) { BaseAddress = host.Gateway.Address };
+        using var form = new FormUrlEncodedContent(new Dictionary<string, string> { ["user"] = phone.Subscriber.Value, ["password"] = phone.Password! });
+        using var response = await http.PostAsync("/sign-in", form, Stop);
+        var cookie = response.Headers.GetValues("Set-Cookie").Single(one => one.StartsWith("pim=", StringComparison.Ordinal));
+        using var copy = new FormClient(host.Gateway.Address, keepsCookies: false);
+        copy.Http.DefaultRequestHeaders.Add("Cookie", cookie.Split(';')[0]);
+        Assert.True(await IsSignedInAsync(copy));
+
+        (await http.PostAsync("/sign-out", content: null, Stop)).Dispose();
+
+        Assert.Equal((false, true, true), (await IsSignedInAsync(copy), await IsSignedInAsync(remembered), await IsSignedInAsync(tablet)));
+        using var later = await host.Gateway.SignInAsync(phone);
+        (await copy.Http.PostAsync("/sign-out", content: null, Stop)).Dispose();
+        Assert.Equal((false, true), (await IsSignedInAsync(copy), await IsSignedInAsync(later)));
+    }
+
+    [Fact]
     public async Task Browser_ends_with_its_password_and_does_not_return_with_it()
     {
         var phone = await host.Gateway.NewPhoneAsync();

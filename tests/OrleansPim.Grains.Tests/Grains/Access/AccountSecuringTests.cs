@@ -30,7 +30,7 @@ public sealed class AccountSecuringTests
         "access", "grants", "calendar_links", "links", "recovery_codes", "email_confirmation", "provider", "forwarding_secret",
 
         // Bound to the stamp of a device.
-        "push_endpoints",
+        "push_endpoints", "session_ends",
     ];
 
     private static readonly string[] Harmless =

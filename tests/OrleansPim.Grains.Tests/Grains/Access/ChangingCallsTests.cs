@@ -97,6 +97,7 @@ public sealed class ChangingCallsTests
         ["NoteRefusedUpload"] = (grain, _) => grain.NoteRefusedUploadAsync(new(First, CollectionId.Photos, new("a"), 1, RefusedFileReason.NoRoom), Stop),
         ["RememberBrowser"] = (grain, id) => grain.RememberBrowserAsync(id, First, 1, "Firefox", Stop),
         ["ForgetBrowser"] = (grain, id) => grain.ForgetBrowserAsync(id, First, Stop),
+        ["EndSessions"] = (grain, _) => grain.EndSessionsAsync(First, 1, DateTimeOffset.MaxValue, Stop),
         ["ConfirmEmail"] = (grain, _) => grain.ConfirmEmailAsync(Secret, First, Stop),
         ["DismissWelcome"] = (grain, _) => grain.DismissWelcomeAsync(isDismissed: true, First, Stop),
     };
@@ -149,7 +150,7 @@ public sealed class ChangingCallsTests
     });
 
     [Theory, InlineData("MakeLink"), InlineData("MakeRecoveryCodes"), InlineData("SignOut"), InlineData("RememberBrowser"), InlineData("DismissRollback")]
-    [InlineData("AddPhone")]
+    [InlineData("AddPhone"), InlineData("EndSessions")]
     public Task Phone_gains_no_rights_by_naming_an_owner(string method) => GrainScheduler.RunAsync(async () =>
     {
         await PrepareAsync();

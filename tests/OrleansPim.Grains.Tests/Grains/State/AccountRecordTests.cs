@@ -161,6 +161,19 @@ public sealed class AccountRecordTests
         Assert.InRange(state.Access().CalculateSize(), 1, AccountRecord.MaximumAccessBytes);
     }
 
+    [Fact]
+    public void Sign_outs_of_all_devices_fit_into_the_largest_account_and_none_is_forgotten()
+    {
+        var (state, devices) = (_largest, _largest.Devices.Values.Select(_largest.Describe).ToList());
+
+        foreach (var (index, device) in devices.Index())
+            state = Apply(state, SessionEnds.Decide(state, device.Id, device.Stamp, Now.AddSeconds(index), Now));
+
+        Assert.All(devices.Index(), one => Assert.True(state.FindDevice(one.Item.Id)!.SessionsValidFrom >= Now.AddSeconds(one.Index)));
+        Assert.Equal(AccessViews.AllDevices, state.Access().SessionEnds[0].DeviceStamp);
+        Assert.InRange(state.Access().CalculateSize(), 1, AccountRecord.MaximumAccessBytes);
+    }
+
     private static SubscriberState Apply<T>(SubscriberState state, Decision<T> decision) =>
         EntryContent.Parser.ParseFrom(decision.Content!.Value.Span).Mutations
             .Aggregate(state, (before, mutation) => EntryTransition.Apply(before, mutation, new EntryStamp(Sequence, Time)));
@@ -177,7 +190,7 @@ public sealed class AccountRecordTests
         CreatedUnixMs = Time,
         LastChangedUnixMs = Time,
         StaffOriginUnixMs = Time,
-        Salt = Bytes(16),
+        Salt = ByteString.CopyFromUtf8($"{number}".PadRight(16)),
         Hash = Bytes(32),
         IsByStaff = true,
         Kind = (int)DeviceKind.Phone,
@@ -243,6 +256,7 @@ public sealed class AccountRecordTests
         (access.EmailConfirmation, access.IsWelcomeDismissed) = (Bytes(16), true);
         access.Provider = new StoredProviderLink { Issuer = -1, Subject = Bytes(16), NotBeforeUnixMs = Time, Salt = Bytes(16) };
         access.RecoveryCodes.AddRange(Enumerable.Repeat(Bytes(16), RecoveryCodes.Count));
+        access.SessionEnds.Add(new StoredSessionEnd { DeviceStamp = -1, BeforeUnixMs = Time });
         access.Claims.AddRange(Enumerable.Repeat(new StoredClaim { BeforeSequence = Sequence, RequestId = Bytes(16) }, DeletionWindows.Maximum));
         access.Failures.AddRange(
             Enumerable.Repeat(new StoredFailures { AtUnixMs = Time, Count = int.MaxValue, Device = Label(99) }, SignInFailures.Remembered));

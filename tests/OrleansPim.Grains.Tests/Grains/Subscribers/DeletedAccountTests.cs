@@ -110,6 +110,7 @@ public sealed class DeletedAccountTests
         ["LetIn"] = () => Ann.LetInAsync(Id, Phone, Phone, Stop),
         ["RememberBrowser"] = () => Ann.RememberBrowserAsync(Id, Phone, _credential.Stamp, "Firefox", Stop),
         ["ForgetBrowser"] = () => Ann.ForgetBrowserAsync(Id, Phone, Stop),
+        ["EndSessions"] = () => Ann.EndSessionsAsync(Phone, _credential.Stamp, DateTimeOffset.MaxValue, Stop),
         ["GetQuestions"] = () => Ann.GetQuestionsAsync(Stop),
         ["ConfirmEmail"] = () => Ann.ConfirmEmailAsync(Secret, Phone, Stop),
         ["RegisterPush"] = () => Ann.RegisterPushAsync(ChangingCallsTests.NewRegistration(), Stop),
