@@ -25,7 +25,7 @@ public sealed record LinkRequest([property: Id(0)] LinkPurpose Purpose, [propert
 
     /// <summary>
     /// Gets a value indicating whether staff can see the link or chose its recipient. If so, it issues a phone password marked as created by staff, whatever
-    /// its purpose.
+    /// its purpose. The service's link for <see cref="LinkPurpose.Account"/> still ends the previous account password.
     /// </summary>
     [Id(4)]
     public bool IsSeenByStaff { get; init; }

@@ -6,7 +6,7 @@ namespace OrleansPim.Contracts.Subscribers;
 [GenerateSerializer, Immutable, Alias("pim.AddDeviceResult")]
 public sealed record AddDeviceResult([property: Id(0)] DeviceCredential? Credential, [property: Id(1)] RefusalReason? Refusal)
 {
-    /// <summary>Gets the address that the caller should notify, if this call has issued a new account password for an account in use.</summary>
+    /// <summary>Gets the address that the caller should notify, if this call has replaced or reset the password of an account in use.</summary>
     [Id(53)]
     public string? NoticeEmail { get; init; }
 }

@@ -78,10 +78,14 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
             return unknown;
         var read = RecoveryCodes.Read(secret);
         var password = AppPassword.Derive(read, attempt, subscriber.Settings.Ids);
-        var result = await SignInAsync(caller, (state, time) => RedemptionDecider.Decide(state, read, password, time), cancellationToken);
+        var result = await SignInAsync(caller, Decide, cancellationToken);
         if (result.Credential is null && read.Length != OneTimeLink.SecretLength)
             Failures.Note(await subscriber.ReadAsync(caller, ReadConsistency.Bounded, cancellationToken), null);
         return result;
+
+        Decision<AddDeviceResult> Decide(SubscriberState state, DateTimeOffset time) => subscriber.Settings.Regions.Allows(Features.PasswordResets)
+            ? PasswordResets.Decide(state, read, password, time)
+            : RedemptionDecider.Decide(state, read, password, time);
     }
 
     /// <inheritdoc cref="ISubscriberGrain.WithdrawLinksAsync"/>

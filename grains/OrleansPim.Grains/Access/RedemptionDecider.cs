@@ -102,7 +102,8 @@ internal static class RedemptionDecider
         var replaces = state.FindDevice(new DeviceId(link.Replaces)) is { } phone && !phone.Owns();
         if (!replaces && state.Devices.Count >= SubscriberLimits.Devices)
             return Refuse(RefusalReason.LimitReached);
-        var label = replaces ? link.Replaces : FreeLabel(state, Label(link.Name) ?? (link.Purpose == (int)LinkPurpose.Account ? "browser" : "phone"));
+        var unnamed = link.Purpose == (int)LinkPurpose.Account ? PasswordResets.Label : "phone";
+        var label = replaces ? link.Replaces : FreeLabel(state, Label(link.Name) ?? unnamed);
         var maker = state.Devices.GetValueOrDefault(link.By);
         var added = DeviceDecider.Add(new DeviceId(label), password, link.IsSeenByStaff || maker is { IsByStaff: true });
         var device = added.DeviceAdded.Device;

@@ -113,6 +113,9 @@ internal static class Features
     /// <summary>A sign-out that ends the copies of a session's cookie. Its silos lack the call, and its gateways would accept the cookie.</summary>
     public const FormatLevel EndedSessions = FormatLevel.Version8;
 
+    /// <summary>A reset by staff that ends the old passwords. Its check of a rollout would report the other decision.</summary>
+    public const FormatLevel PasswordResets = FormatLevel.Version8;
+
     /// <summary>A restore that leads to over 16,000 collections. It could not open the ledger.</summary>
     public const FormatLevel ManyCollections = FormatLevel.Version7;
 

@@ -71,11 +71,11 @@ internal sealed class AccessPlay(int seed)
 
     private static Rights? RightsOf(DeviceInfo? device) => device is null ? null : device.OwnsAccount ? Rights.Owner : Rights.Data;
 
-    // The provider device has no password, so its salt stands for one.
-    private static StoredDevice? FindDevice(SubscriberState state, string secret) =>
-        state.Devices.GetValueOrDefault(DeviceId.Provider.Value) is { } provider && provider.Salt.ToBase64() == secret
-            ? provider
-            : AppPassword.Find(state.Devices.Values, secret);
+    private static StoredDevice? FindDevice(SubscriberState state, string secret) => FindDevice([.. state.Devices.Values], secret);
+
+    // The provider device has no password, nor has the account's device after a reset, so the hash stands for one.
+    private static StoredDevice? FindDevice(List<StoredDevice> devices, string secret) =>
+        devices.Find(device => device.Hash.ToBase64() == secret) ?? AppPassword.Find(devices, secret);
 
     private static Issued Password(CredentialKind kind, string text, List<Issued> sources)
     {
@@ -160,7 +160,7 @@ internal sealed class AccessPlay(int seed)
         {
             await _world.Access.Provider.RunAsync(request, Stop);
             _state = await _world.StateAsync();
-            await IssueAsync(Password(ProviderDevice, _state.Devices[DeviceId.Provider.Value].Salt.ToBase64(), []), Rights.Owner);
+            await IssueAsync(Password(ProviderDevice, _state.Devices[DeviceId.Provider.Value].Hash.ToBase64(), []), Rights.Owner);
             await SignInAsync(Model.All[^1]);
         }
     }
@@ -198,6 +198,8 @@ internal sealed class AccessPlay(int seed)
         if (used is null || await _world.RedeemAsync(used.Secret) is not { } given)
             return;
         Model.End(used, AccessEvents.Revoked);
+        if (used.Kind == AccountLink && !used.Sources.Exists(source => Passwords.Contains(source.Kind)))
+            await EndOldPasswordsAsync(keepsOwner: used.Rights != Rights.Owner);
         if (used.Rights != Rights.Owner)
         {
             var makers = used.Sources.Where(source => source.Kind == StaffPassword).ToList();
@@ -215,6 +217,29 @@ internal sealed class AccessPlay(int seed)
         {
             if (heir.Sources.RemoveAll(source => source.Kind == AccountPassword || (heir.Kind == ConfirmedAddress && used.IsByMail)) > 0)
                 heir.Sources.Add(account);
+        }
+    }
+
+    // A reset by staff leaves the phones, the recovery codes and the confirmed address that the old passwords have made.
+    private async Task EndOldPasswordsAsync(bool keepsOwner)
+    {
+        var working = Model.All.FindAll(one => one.Rights is not null && Passwords.Contains(one.Kind));
+        foreach (var earlier in working.Where(one => DeviceOf(one)!.Id.Value.StartsWith(PasswordResets.Label, StringComparison.Ordinal)))
+        {
+            Model.End(earlier, AccessEvents.Revoked);
+            working.ForEach(phone => phone.Sources.Remove(earlier));
+        }
+
+        if (!keepsOwner || working.Find(one => one.Kind == AccountPassword) is not { } old)
+            return;
+        Model.End(old, AccessEvents.Revoked);
+        var device = (await _world.StateAsync()).Devices[DeviceOf(old)!.Id.Value];
+        var unknown = Password(AccountPassword, device.Hash.ToBase64(), []);
+        await IssueAsync(unknown, Rights.Owner);
+        foreach (var heir in Model.All.Where(one => one.Kind is RecoveryCode or ConfirmedAddress))
+        {
+            if (heir.Sources.Remove(old))
+                heir.Sources.Add(unknown);
         }
     }
 
@@ -270,7 +295,7 @@ internal sealed class AccessPlay(int seed)
             return;
         }
 
-        var former = Model.All.Single(one => Passwords.Contains(one.Kind) && !one.IsSuperseded && AppPassword.Find([device], one.Secret) is not null);
+        var former = Model.All.Single(one => Passwords.Contains(one.Kind) && !one.IsSuperseded && FindDevice([device], one.Secret) is not null);
         Assert.False(former.EndedBy.HasFlag(AccessEvents.NewAccountPassword), "A replaced account password has returned.");
         former.IsSuperseded = true;
         await IssueAsync(Password(former.Kind, former.Secret, []), session.Rights);

@@ -1,9 +1,11 @@
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Ledger;
+using OrleansPim.Replication.Regions;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 
@@ -51,6 +53,32 @@ public sealed class AccountOwnerTests
         Assert.Equal((true, false), (given.IsByStaff, given.OwnsAccount));
         Assert.True((await world.DeviceAsync(AccessWorld.First)).OwnsAccount);
     });
+
+    [Theory, InlineData(true), InlineData(false)]
+    public Task Reset_that_staff_have_seen_ends_the_old_passwords_and_is_reported_once_the_upgrade_is_finalized(bool isFinalized) =>
+        GrainScheduler.RunAsync(async () =>
+        {
+            const string Address = "ann@example.org";
+            _cluster.Regions.Format = isFinalized ? FormatLevel.Version8 : FormatLevel.Version7;
+            var world = new AccessWorld(_cluster);
+            var request = new ProvisionRequest { RequestId = world.NewRequest(), Device = AccessWorld.First, Profile = new() { Email = Address } };
+            await world.Subscriber.Provisioning.RunAsync(request, CancellationToken.None);
+            var reset = new LinkRequest(LinkPurpose.Account, DeviceId.Administration) { IsSeenByStaff = true };
+            var own = await world.AddAsync(new LinkRequest(LinkPurpose.Account, AccessWorld.First));
+            var (codes, stamp) = (await world.CodesAsync(own.Device), (await world.DeviceAsync(own.Device)).Stamp);
+            var earlier = await world.AddAsync(reset);
+            var phone = await world.AddAsync(new LinkRequest(LinkPurpose.Phone, earlier.Device));
+
+            var result = await world.Access.RedeemAsync(Caller.Service, await world.LinkAsync(reset), world.NewRequest(), CancellationToken.None);
+
+            Assert.Equal(isFinalized ? Address : null, result.NoticeEmail);
+            Assert.Equal(!isFinalized, await world.Subscriber.OpensAsync(own.Password));
+            Assert.Equal(!isFinalized, await world.Subscriber.OpensAsync(earlier.Password));
+            Assert.Equal(!isFinalized, (await world.DeviceAsync(own.Device)).Stamp == stamp);
+            Assert.True(await world.Subscriber.OpensAsync(phone.Password));
+            Assert.True(await world.Subscriber.OpensAsync(result.Credential!.Password));
+            Assert.True((await world.DeviceAsync((await world.RedeemAsync(codes[0]))!.Device)).OwnsAccount);
+        });
 
     [Fact]
     public Task Each_recovery_code_replaces_the_own_password_once_however_it_is_typed() => GrainScheduler.RunAsync(async () =>
