@@ -133,6 +133,9 @@ internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFa
     public Task<bool> EndSessionsAsync(DeviceId device, long stamp, DateTimeOffset before, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.EndSessionsAsync(device, stamp, before, cancellationToken));
 
+    public Task<int> WithdrawStaffLinksAsync(string? seenBy, DateTimeOffset? until, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.WithdrawStaffLinksAsync(seenBy, until, cancellationToken));
+
     public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.SignInByLinkAsync(secret, attempt, cancellationToken));
 

@@ -81,6 +81,10 @@ public sealed class SubscriberAccess
         isChange: true,
         cancellationToken);
 
+    /// <inheritdoc cref="IAccountSecurityGrain.WithdrawStaffLinksAsync"/>
+    internal Task<int> WithdrawStaffLinksAsync(string? seenBy, DateTimeOffset? until, CancellationToken cancellationToken) =>
+        Calls().ExecuteLongAsync(_grain, (grain, token) => grain.WithdrawStaffLinksAsync(seenBy, until, token), isChange: true, cancellationToken);
+
     /// <inheritdoc cref="ISubscriberGrain.MakeRecoveryCodesAsync"/>
     public Task<IReadOnlyList<string>> MakeRecoveryCodesAsync(DeviceId by, RequestId attempt, CancellationToken cancellationToken = default) =>
         Calls().ExecuteLongAsync(_grain, (grain, token) => grain.MakeRecoveryCodesAsync(by, attempt, token), isChange: true, cancellationToken);

@@ -46,7 +46,11 @@ internal static class OperatorTables
             printer.Line(
                 $"{known.Name} added the subscribers of the list {list}, and may know their passwords or links. Only that list identifies these subscribers.");
         if (known.LinksSince is { } since)
-            printer.Line($"{known.Name} created one-time links. To end the unused ones: pim operator undo {known.Name} --since {since.UtcDateTime:s}Z");
+        {
+            printer.Line($"{known.Name} created one-time links. Revoking a person ends the unused ones that the person has seen. "
+                + $"To end all of them: pim operator undo {known.Name} --since {since.UtcDateTime:s}Z");
+        }
+
         if (known.Devices.Count == 0)
         {
             printer.Line($"No {(known.Unknown.Count + known.Lists.Count > 0 ? "other " : "")}device has a password that {known.Name} created.");

@@ -28,6 +28,16 @@ public interface IAccountSecurityGrain : IGrainWithStringKey
     Task<bool> EndSessionsAsync(DeviceId device, long stamp, DateTimeOffset before, CancellationToken cancellationToken) =>
         throw new NotSupportedException("This implementation stores no sign-outs.");
 
+    /// <summary>Ends those unused links of the service that match either argument. Links that the subscriber has made stay. Idempotent.</summary>
+    /// <param name="seenBy">Matches the links with this <see cref="LinkRequest.SeenBy"/>, and those without any that staff may have seen.</param>
+    /// <param name="until">Matches the link with this <see cref="OneTimeLink.Until"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The number of links that have ended.</returns>
+    /// <exception cref="InvalidException">The upgrade to 0.8.0 is not finalized.</exception>
+    [Alias("WithdrawStaffLinks")]
+    Task<int> WithdrawStaffLinksAsync(string? seenBy, DateTimeOffset? until, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This implementation withdraws only all links at once.");
+
     /// <summary>Adds a phone that can use all data, and does not own the account.</summary>
     /// <param name="attempt">A random id. A repeated call returns the same password, so the id must be kept secret.</param>
     /// <param name="by">The signed-in device that asks.</param>

@@ -30,6 +30,10 @@ public sealed record LinkRequest([property: Id(0)] LinkPurpose Purpose, [propert
     [Id(4)]
     public bool IsSeenByStaff { get; init; }
 
+    /// <summary>Gets the name of the operator who can see the link, and whose revocation ends it; <see langword="null"/> for none.</summary>
+    [Id(326)]
+    public string? SeenBy { get; init; }
+
     /// <summary>Gets the phone that gets a new password, or <see langword="null"/> to add a phone.</summary>
     [Id(5)]
     public DeviceId? Replaces { get; init; }

@@ -42,6 +42,8 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
             throw LinkRequest.ScopeUnavailable();
         if (request.SecuresAccount)
             RequireSecuring();
+        if (!subscriber.Settings.Regions.Allows(Features.SingleWithdrawals) || request.By != DeviceId.Administration)
+            request = request with { SeenBy = null };
         var (link, mailStamp) = (NewLink(subscriber, request.Lifetime), MailStampOf(caller));
         return RunAsync(caller, NewRequest(), request.By, (state, time) => LinkDecider.Decide(state, request, link, time, mailStamp), cancellationToken);
     }
@@ -91,6 +93,14 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     /// <inheritdoc cref="ISubscriberGrain.WithdrawLinksAsync"/>
     public Task WithdrawAsync(Caller caller, bool withRecoveryCodes, CancellationToken cancellationToken) =>
         RunAsync(caller, NewRequest(), DeviceId.Administration, (state, _) => LinkDecider.DecideWithdrawal(state, withRecoveryCodes), cancellationToken);
+
+    /// <inheritdoc cref="IAccountSecurityGrain.WithdrawStaffLinksAsync"/>
+    public Task<int> WithdrawStaffLinksAsync(Caller caller, string? seenBy, DateTimeOffset? until, CancellationToken cancellationToken)
+    {
+        RequireVersion8(Features.SingleWithdrawals);
+        return RunAsync(
+            caller, NewRequest(), DeviceId.Administration, (state, time) => LinkDecider.DecideStaffWithdrawal(state, seenBy, until, time), cancellationToken);
+    }
 
     /// <inheritdoc cref="ISubscriberGrain.MakeRecoveryCodesAsync"/>
     public Task<IReadOnlyList<string>> MakeRecoveryCodesAsync(Caller caller, DeviceId by, RequestId attempt, CancellationToken cancellationToken)

@@ -106,6 +106,23 @@ internal static class LinkDecider
         });
     }
 
+    /// <summary>Ends the service's links that an operator may have seen, or that expire at a time.</summary>
+    public static Decision<int> DecideStaffWithdrawal(SubscriberState state, string? seenBy, DateTimeOffset? until, DateTimeOffset time)
+    {
+        var ended = Open(state, time).Where(IsOfService).Where(link => link.UntilUnixMs == until?.ToUnixTimeMilliseconds() || MayBeSeen(link)).ToList();
+        if (ended.Count == 0)
+            return Decision<int>.Nothing(0);
+        return AccessEntry.Commit(state, ended.Count, access => ended.ForEach(link => access.Links.Remove(link)));
+
+        // Setup links, and those from before 0.8.0, name no operator.
+        bool MayBeSeen(StoredLink link)
+        {
+            if (seenBy is null)
+                return false;
+            return link.SeenBy == 0 ? link.MailStamp == 0 || link.IsSeenByStaff : link.SeenBy == AccessViews.Digest(seenBy);
+        }
+    }
+
     /// <summary>The links that issue a password and work at a time.</summary>
     /// <remarks>A link ends with the device that made it. It also ends with its epoch, because the entry that redeemed it may have been lost.</remarks>
     public static IEnumerable<StoredLink> Open(SubscriberState state, DateTimeOffset time) => state.Access().Links.Where(link =>
@@ -143,6 +160,7 @@ internal static class LinkDecider
         By = request.By.Value,
         Name = request.Name?.Trim() ?? string.Empty,
         IsSeenByStaff = request.IsSeenByStaff,
+        SeenBy = request.SeenBy is { } name ? AccessViews.Digest(name) : 0,
         Replaces = request.Replaces?.Value ?? string.Empty,
         SecuresAccount = request.SecuresAccount,
     };

@@ -150,6 +150,10 @@ internal sealed partial class SubscriberGrain
     public Task WithdrawLinksAsync(bool withRecoveryCodes, CancellationToken cancellationToken) =>
         ServeAsync(caller => _access.WithdrawAsync(caller, withRecoveryCodes, cancellationToken));
 
+    [Allows(Callers.Operators)]
+    public Task<int> WithdrawStaffLinksAsync(string? seenBy, DateTimeOffset? until, CancellationToken cancellationToken) =>
+        ServeAsync(caller => RunRevocationAsync(() => _access.WithdrawStaffLinksAsync(caller, seenBy, until, cancellationToken)));
+
     [Allows(Callers.Account)]
     public Task<IReadOnlyList<string>> MakeRecoveryCodesAsync(DeviceId by, RequestId attempt, CancellationToken cancellationToken) =>
         ServeAsync(caller => _access.MakeRecoveryCodesAsync(caller, by, attempt, cancellationToken));

@@ -116,6 +116,9 @@ internal static class Features
     /// <summary>A reset by staff that ends the old passwords. Its check of a rollout would report the other decision.</summary>
     public const FormatLevel PasswordResets = FormatLevel.Version8;
 
+    /// <summary>The withdrawal of single links of staff. Its silos lack the call, and do not record who has seen a link.</summary>
+    public const FormatLevel SingleWithdrawals = FormatLevel.Version8;
+
     /// <summary>A restore that leads to over 16,000 collections. It could not open the ledger.</summary>
     public const FormatLevel ManyCollections = FormatLevel.Version7;
 

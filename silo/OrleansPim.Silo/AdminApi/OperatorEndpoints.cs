@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
+using OrleansPim.Replication.Errors;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers.Accounts;
@@ -101,9 +102,29 @@ internal static class OperatorEndpoints
         ? TypedResults.Problem($"{name} already has a token. Revoke it first, or choose another name.", statusCode: StatusCodes.Status409Conflict)
         : TypedResults.Created("/admin/operators", new OperatorAdded(name, role, token, days));
 
-    private static Task<IResult> RevokeAsync(string name, OperatorStore operators, AdminRequest admin, CancellationToken cancellationToken) =>
+    private static Task<IResult> RevokeAsync(string name, OperatorStore operators, StaffLinks links, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind($"revoke the token of {name}"), async () =>
-            await operators.RevokeAsync(name, cancellationToken)
-                ? TypedResults.NoContent()
-                : TypedResults.Problem($"There is no operator named {name}.", statusCode: StatusCodes.Status404NotFound));
+        {
+            // The token ends first, so that its holder makes no further link, and nothing delays the revocation.
+            if (!await operators.RevokeAsync(name, cancellationToken))
+                return TypedResults.Problem($"There is no operator named {name}.", statusCode: StatusCodes.Status404NotFound);
+            return await WithdrawLinksAsync(name, links, cancellationToken);
+        });
+
+    private static async Task<IResult> WithdrawLinksAsync(string name, StaffLinks links, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var failed = await links.WithdrawSeenByAsync(name, cancellationToken);
+            return failed.Count == 0 ? TypedResults.NoContent() : Incomplete($"Accounts that cannot be changed now: {failed.Count}, such as {failed[0]}.");
+        }
+        catch (ReplicationException exception)
+        {
+            return Incomplete($"The audit log cannot be read: {exception.Message}");
+        }
+
+        IResult Incomplete(string cause) => TypedResults.Problem(
+            $"The access of {name} is revoked, but one-time links that {name} has seen may still work. Repeat the command. {cause}",
+            statusCode: StatusCodes.Status503ServiceUnavailable);
+    }
 }

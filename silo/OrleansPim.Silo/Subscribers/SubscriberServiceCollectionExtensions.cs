@@ -35,6 +35,7 @@ internal static class SubscriberServiceCollectionExtensions
         if (role != NodeRole.Vault)
         {
             services.AddPeriodicJob<AccountControl>().AddSingleton<AccountNumbers>().AddSingleton<SuspensionList>().AddSingleton<ActionUndo>();
+            services.AddSingleton<StaffLinks>();
             services.AddSingleton(node => new NumberAssignment(node.GetRequiredService<PimClient>(), new NameRecords(NewSettings(node))));
         }
 
@@ -78,7 +79,7 @@ internal static class SubscriberServiceCollectionExtensions
         if (role != NodeRole.Vault)
         {
             shared.Share<PimClient>().Share<IGrainFactory>().Share<SubscriberListing>().Share<SubscriberSearch>().Share<ImpactSurvey>();
-            shared.Share<AccountControl>().Share<AccountNumbers>().Share<SuspensionList>().Share<ActionUndo>().Share<NumberAssignment>();
+            shared.Share<AccountControl>().Share<AccountNumbers>().Share<SuspensionList>().Share<ActionUndo>().Share<StaffLinks>().Share<NumberAssignment>();
         }
 
         if (!role.HoldsLedgers())

@@ -7,6 +7,7 @@ using OrleansPim.Pages;
 using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Desk.Frame;
 using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers.Accounts;
 
 namespace OrleansPim.Silo.Desk.Orders;
@@ -103,6 +104,8 @@ internal static class AccessOrders
             IsSeenByStaff = to is null || press.Customer.Info is { IsEmailByStaff: true } or { SignIn.IsEmailUnverified: true },
             Email = to,
         };
+        if (request.IsSeenByStaff)
+            request = request with { SeenBy = Caller.Of(visit.Http).Name };
         var result = await visit.Subscriber.Access.MakeLinkAsync(request, visit.Stop);
         if (result.Link is not { } link)
             return result.Refusal == RefusalReason.PreconditionFailed ? visit.Show(Trouble.Conflict("no-mail")) : Refuse(visit, result.Refusal);

@@ -107,7 +107,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
             });
     }
 
-    // The ledger does not record which operator asked for a link, so all open links end.
+    // The ledger records the operator only for some links, so all open links end.
     private async Task<Step?> PlanLinksAsync(SubscriberInfo account, AuditRecord first, CancellationToken stop)
     {
         var access = client.Operator.Subscriber(account.Id).Access;

@@ -51,6 +51,7 @@ public sealed class ChangingCallsTests
         ["ReceiveForwarded"] = (grain, id) => grain.ReceiveForwardedAsync(ForwardingToken.Create(Bob, new byte[12]), new ForwardedMail { Id = id.Value }, Stop),
         ["RaiseNotice"] = (grain, id) => grain.RaiseNoticeAsync(id, new AccountNotice(NoticeKind.GuestWrote, default), Stop),
         ["ReportStoppedBackups"] = (grain, _) => grain.ReportStoppedBackupsAsync(Stop),
+        ["WithdrawStaffLinks"] = (grain, _) => grain.WithdrawStaffLinksAsync("max", until: null, Stop),
         ["Adopt"] = (grain, _) => grain.AdoptAsync(Bob, [], Stop),
         ["Deliver"] = (grain, _) => grain.DeliverAsync(0, Stop),
         ["Receive"] = (grain, id) => grain.ReceiveAsync(new IncomingMessage { Id = id.Value, From = Bob, Sender = "b@x", Recipient = "a@x", Body = [1] }, Stop),

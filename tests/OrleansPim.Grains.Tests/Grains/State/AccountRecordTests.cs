@@ -272,6 +272,7 @@ public sealed class AccountRecordTests
             ByStamp = -1,
             Name = Wide(LinkRequest.MaximumNameLength),
             IsSeenByStaff = true,
+            SeenBy = -1,
             Replaces = Label(99),
         };
         access.Links.AddRange(Enumerable.Repeat(link, 2 * LinkDecider.MaximumLinks));

@@ -105,6 +105,7 @@ public sealed class DeletedAccountTests
         ["DismissRollback"] = () => Ann.DismissRollbackAsync(Id.Value, Phone, Stop),
         ["DismissWelcome"] = () => Ann.DismissWelcomeAsync(isDismissed: true, Phone, Stop),
         ["WithdrawLinks"] = () => Ann.WithdrawLinksAsync(withRecoveryCodes: true, Stop),
+        ["WithdrawStaffLinks"] = () => Ann.WithdrawStaffLinksAsync("max", until: null, Stop),
         ["MakeRecoveryCodes"] = () => Ann.MakeRecoveryCodesAsync(Phone, Id, Stop),
         ["SignOut"] = () => Ann.SignOutAsync(Id, Phone, Phone, Stop),
         ["LetIn"] = () => Ann.LetInAsync(Id, Phone, Phone, Stop),
@@ -216,7 +217,7 @@ public sealed class DeletedAccountTests
         await ThrowsAsync(InvalidReason.AccountDeleted, Throwing[method]);
         var refusal = await CredentialWorld.RefusalAsync(_credential, Throwing[method]);
 
-        var isForOperators = method is "Resync" or "ChangeAccount" or "RaiseNotice" or "RevertRelease" or "ReportStoppedBackups";
+        var isForOperators = method is "Resync" or "ChangeAccount" or "RaiseNotice" or "RevertRelease" or "ReportStoppedBackups" or "WithdrawStaffLinks";
         Assert.Equal(isForOperators ? InvalidReason.NotAuthorized : InvalidReason.CredentialRevoked, refusal);
         Assert.Equal(sequence, await SequenceAsync());
     });

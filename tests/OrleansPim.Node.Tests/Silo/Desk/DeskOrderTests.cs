@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Http.Json;
 using System.Text.RegularExpressions;
 using OrleansPim.Client;
 using OrleansPim.Contracts.Identity;
@@ -196,6 +197,29 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         Assert.True(await RedeemAsync(customer, second.Notice) is { IsByStaff: true, OwnsAccount: false });
         Assert.Contains(customer.Id, await ListPasswordsAsync("reader"), StringComparison.Ordinal);
         Assert.Contains("password issued by support", (await browser.GetAsync(customer.Page)).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Revoking_an_operator_ends_the_links_that_this_operator_has_seen_and_no_others()
+    {
+        var customer = await desk.NewCustomerAsync("left-behind");
+        var unused = desk.Get<PimClient>().Operator.Subscriber(SubscriberId.Parse("never-used"));
+        await unused.ProvisionAsync(new ProvisionRequest { RequestId = NewRequest(), Device = new("phone"), LinkLifetime = TimeSpan.FromDays(1) }, Stop);
+        var token = await desk.NewTokenAsync(OperatorRole.Operator, "leaver");
+        using FormClient leaver = await desk.SignInAsync(token), colleague = await desk.SignInAsync();
+        using var routes = desk.Node.NewAdministrationClient(withToken: false);
+        routes.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        (await routes.PostAsJsonAsync("/admin/reissue-links?days=30", (string[])["never-used", "nobody"], Stop)).EnsureSuccessStatusCode();
+        var seen = await leaver.PostAsync($"{customer.Page}/links/account/show", ("request", "1"), ("reason", "Forgot it"));
+        var other = await colleague.PostAsync($"{customer.Page}/links/account/show", ("request", "1"), ("reason", "Forgot it"));
+        await leaver.PostAsync($"{customer.Page}/links/account/mail", ("request", "2"), ("reason", "Forgot it"));
+        var mailed = await desk.ReadMailAsync("left-behind@example.org");
+
+        Assert.Equal(0, (await CommandLine.RunAsync(desk.Node, "operator", "revoke", "leaver")).ExitCode);
+
+        Assert.False(await WorksAsync(customer, seen.Notice));
+        Assert.Equal((true, true), (await WorksAsync(customer, other.Notice), await WorksAsync(customer, mailed.TextBody!)));
+        Assert.Empty((await unused.Access.GetAsync(Stop)).Links);
     }
 
     [Fact]
@@ -446,6 +470,9 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
     }
 
     private static RequestId NewRequest() => new(Guid.NewGuid());
+
+    private static async Task<bool> WorksAsync(DeskCustomer customer, string text) =>
+        await customer.Subscriber.Access.FindLinkAsync(DeskNode.SecretIn(text), Stop) is not null;
 
     private static async Task<DeviceInfo> RedeemAsync(DeskCustomer customer, string text)
     {
