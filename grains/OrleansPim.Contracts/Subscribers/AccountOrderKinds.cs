@@ -24,7 +24,7 @@ public static class AccountOrderKinds
     /// <summary>A one-time link was created.</summary>
     public const string SendLink = "send-link";
 
-    /// <summary>All unused one-time links were revoked.</summary>
+    /// <summary>One or all of the unused one-time links were revoked.</summary>
     public const string WithdrawLink = "withdraw-link";
 
     /// <summary>The name, phone number or e-mail address was changed.</summary>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
@@ -26,6 +27,7 @@ internal static class AccessOrders
         desk.MapOrder("/{id}/devices/{device}/sign-out", visit => AccountActions.RevokeDevice(visit.Route("device")), PrepareSignOut);
         desk.MapOrder("/{id}/devices/{device}/return", visit => AccountActions.ReturnDevice(visit.Route("device")), PrepareReturn);
         desk.MapOrder("/{id}/links/withdraw", _ => AccountActions.Access("end all open links", AccountOrderKinds.WithdrawLink), PrepareWithdrawal);
+        desk.MapOrder("/{id}/links/{until}/withdraw", _ => AccountActions.Access("end one open link", AccountOrderKinds.WithdrawLink), PrepareLinkWithdrawal);
         desk.MapOrder("/{id}/secure", _ => AccountActions.Secure, PrepareSecuring);
         MapLink(LinkPurpose.Phone, "a further phone");
         MapLink(LinkPurpose.Account, "a forgotten password");
@@ -87,6 +89,22 @@ internal static class AccessOrders
         return press.Tell(new Done(press.Words["desk.link.ended"], press.Words["desk.link.ended.text"]));
     });
 
+    private static Plan PrepareLinkWithdrawal(Press press)
+    {
+        var (visit, customer) = (press.Visit, press.Customer);
+        var link = customer.Access.Links.FirstOrDefault(one => one.By == DeviceId.Administration && NameOf(one.Until) == visit.Route("until"));
+        if (link is null)
+            return press.Refuse(Trouble.Conflict("no-link"));
+        return new Plan(async () =>
+        {
+            await visit.Get<StaffLinks>().WithdrawAsync(customer.Info.Id, link.Until, visit.Stop);
+            return press.Tell(new Done(press.Words["desk.link.revoked"], press.Words["desk.link.ended.text"]));
+        });
+    }
+
+    // A link is named by its expiry, because the desk must not see the secret of a mailed one.
+    private static string NameOf(DateTimeOffset until) => until.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture);
+
     private static Plan PrepareSecuring(Press press) => new(async () =>
     {
         await press.Visit.Get<AccountControl>().SecureAsync(press.Customer.Info.Id, press.Id, press.Visit.Stop);
@@ -119,10 +137,11 @@ internal static class AccessOrders
         }
         catch (MailException exception)
         {
+            await visit.Get<StaffLinks>().WithdrawAsync(link.Subscriber, link.Until, visit.Stop);
             return visit.Show(new Trouble("not-mailed", StatusCodes.Status502BadGateway) { MayPass = true, Detail = exception.Message });
         }
 
-        return press.Tell(done with { Undo = $"{press.Customer.Path}/links/withdraw" });
+        return press.Tell(done with { Undo = $"{press.Customer.Path}/links/{NameOf(link.Until)}/withdraw" });
     });
 
     // Returns false if the mail was queued for retries.

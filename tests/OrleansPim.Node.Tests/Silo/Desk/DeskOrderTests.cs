@@ -140,6 +140,7 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         var answer = await browser.PressAsync(await browser.GetAsync(customer.Page), "Send to", Why);
 
         Assert.Equal((502, true), (answer.Status, answer.Text.StartsWith("The email could not be sent", StringComparison.Ordinal)));
+        Assert.Empty((await customer.Subscriber.Access.GetAsync(Stop)).Links);
     }
 
     [Fact]
@@ -190,9 +191,9 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
 
         var first = await browser.PressAsync(await browser.GetAsync(customer.Page), "Show the link", Why);
         Assert.Empty((await colleague.GetAsync(first.Address)).Notice);
-        await browser.PressAsync(first, "Undo", Why);
-        Assert.Null(await customer.Subscriber.Access.FindLinkAsync(DeskNode.SecretIn(first.Notice), Stop));
         var second = await browser.PostAsync($"{customer.Page}/links/account/show", ("request", "1"), ("reason", "Forgot it"));
+        Assert.StartsWith("Link revoked", (await browser.PressAsync(first, "Undo", Why)).Notice, StringComparison.Ordinal);
+        Assert.False(await WorksAsync(customer, first.Notice));
 
         Assert.True(await RedeemAsync(customer, second.Notice) is { IsByStaff: true, OwnsAccount: false });
         Assert.Contains(customer.Id, await ListPasswordsAsync("reader"), StringComparison.Ordinal);
