@@ -47,7 +47,15 @@ internal static class CustomerSearch
     {
         try
         {
-            return Caller.Of(visit.Http) is var caller && AccountLimit.IsFor(caller.Role) ? await limit.CountAsync(caller, now, visit.Stop) : null;
+            var caller = Caller.Of(visit.Http);
+            if (!AccountLimit.IsFor(caller.Role))
+                return null;
+
+            // The limit applies only while an owner could approve an action beyond it.
+            var operators = await visit.Get<OperatorStore>().GetAsync(visit.Stop);
+            if (!operators.HasApprover(caller.Name, now))
+                return null;
+            return await limit.CountAsync(caller, now, visit.Stop);
         }
         catch (ReplicationException)
         {

@@ -451,9 +451,10 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         await using var own = new DeskNode { MoreArguments = ["--Pim:Admin:AccountsPerHour=2"] };
         await own.InitializeAsync();
         var (first, second, third) = (await own.NewCustomerAsync("first"), await own.NewCustomerAsync("second"), await own.NewCustomerAsync("third"));
-        await own.NewTokenAsync(OperatorRole.Owner, "olga");
         var token = await own.NewTokenAsync(NeededRole.Find(role)!.Value);
         using var browser = await own.SignInAsync(token);
+        Assert.DoesNotContain("You have helped", (await browser.GetAsync("/desk")).Text, StringComparison.Ordinal);
+        await own.NewTokenAsync(OperatorRole.Owner, "olga");
         using var routes = own.Node.NewAdministrationClient(withToken: false);
         routes.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
         routes.DefaultRequestHeaders.Add("Pim-Reason", "called");
