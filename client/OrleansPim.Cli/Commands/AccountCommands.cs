@@ -39,8 +39,8 @@ internal static class AccountCommands
         static void Print(Printer printer, AccountSecured secured)
         {
             printer.Line($"Secured account {secured.Id}. Its devices are signed out and keep their data, and its shares are paused.");
-            printer.Hint("The subscriber signs in through the identity provider again, or gets a link by mail from the support desk.");
-            printer.Hint($"If the thief was the first to use the identity provider: pim subscriber unlink {secured.Id}");
+            printer.Hint("The subscriber signs in through the identity provider again, or gets a link from the support desk.");
+            printer.Hint($"Check the address and the single sign-on at the desk: /desk/{secured.Id}/security");
             printer.Hint($"To preview an undo of the changes since the theft: pim subscriber restore {secured.Id} --to TIME --dry-run");
         }
     }

@@ -29,4 +29,8 @@ public sealed record AccessInfo
     /// </summary>
     [Id(45)]
     public DeviceId? RecoveryCodesBy { get; init; }
+
+    /// <summary>Gets who can sign in through the identity provider, or <see langword="null"/> until the upgrade to 0.8.0 is finalized.</summary>
+    [Id(46)]
+    public ProviderAccessInfo? Provider { get; init; }
 }

@@ -8,7 +8,11 @@ namespace OrleansPim.Contracts.Access;
 public interface IAccountSecurityGrain : IGrainWithStringKey
 {
     /// <summary>Ends every password, link, code, secret URL, forwarding address and upload of the account, and pauses its shares. It changes no item.</summary>
-    /// <remarks>An owner with a password uses <see cref="LinkRequest.SecuresAccount"/> instead, which issues a new password in the same commit.</remarks>
+    /// <remarks>
+    /// Once the upgrade to 0.8.0 is finalized, it also resets a recent link to the identity provider, the e-mail address, received shares and the default
+    /// calendar, and an operator can secure an account that is deleted or on hold.
+    /// An owner with a password uses <see cref="LinkRequest.SecuresAccount"/> instead, which issues a new password in the same commit.
+    /// </remarks>
     /// <param name="requestId">The idempotency key. A repeated request signs nobody out who has signed in since.</param>
     /// <param name="by"><see cref="DeviceId.Administration"/> for an operator, or <see cref="DeviceId.Provider"/>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

@@ -10,7 +10,7 @@ public enum ProviderRefusal
     /// <summary>The subscriber does not exist, or the account is deleted.</summary>
     NoAccount = 0,
 
-    /// <summary>The account is linked to another subject, or the subject is that of the number's former owner.</summary>
+    /// <summary>The account is linked to another subject, the subject is a former or refused one, or staff have blocked the provider.</summary>
     OtherIdentity = 1,
 
     /// <summary>The token is older than the account, or the authentication is older than a revocation. The person must authenticate again.</summary>

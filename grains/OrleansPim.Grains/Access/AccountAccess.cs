@@ -2,13 +2,14 @@ using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
+using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Access;
 
 /// <summary>Validates, decides and commits the grain's calls about account access, such as one-time links, recovery codes and sign-outs.</summary>
-/// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
-internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChanges changes, DeviceLogins logins)
+/// <remarks>Securing may change the address, so <c>followProfile</c> updates its copies. Not thread-safe: all calls on the grain's scheduler.</remarks>
+internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChanges changes, DeviceLogins logins, Func<CancellationToken, Task> followProfile)
 {
     /// <summary>Longer texts are neither a link's secret nor a recovery code.</summary>
     private const int MaximumSecretLength = 256;
@@ -18,6 +19,8 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     public ProviderSignIns Provider => new(subscriber, changes, logins);
 
     private DateTimeOffset Now => subscriber.Settings.Time.GetUtcNow();
+
+    private bool SecuresAll => subscriber.Settings.Regions.Allows(Features.CompleteSecuring);
 
     /// <inheritdoc cref="ISubscriberGrain.GetAccessAsync"/>
     public async Task<AccessInfo> GetAsync(Caller caller, CancellationToken cancellationToken)
@@ -31,6 +34,7 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
             Links = [.. LinkDecider.Open(state, Now).Concat(MailedLinks.Open(state, Now)).Select(LinkDecider.ToInfo)],
             RecoveryCodes = RecoveryCodes.Left(state),
             RecoveryCodesBy = RecoveryCodes.Left(state) > 0 ? RecoveryCodes.MakerOf(state) : null,
+            Provider = SecuresAll ? ProviderAccess.Describe(state) : null,
         };
     }
 
@@ -80,14 +84,21 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
             return unknown;
         var read = RecoveryCodes.Read(secret);
         var password = AppPassword.Derive(read, attempt, subscriber.Settings.Ids);
+        var secures = false;
         var result = await SignInAsync(caller, Decide, cancellationToken);
+        if (secures)
+            await followProfile(cancellationToken);
         if (result.Credential is null && read.Length != OneTimeLink.SecretLength)
             Failures.Note(await subscriber.ReadAsync(caller, ReadConsistency.Bounded, cancellationToken), null);
         return result;
 
-        Decision<AddDeviceResult> Decide(SubscriberState state, DateTimeOffset time) => subscriber.Settings.Regions.Allows(Features.PasswordResets)
-            ? PasswordResets.Decide(state, read, password, time)
-            : RedemptionDecider.Decide(state, read, password, time);
+        Decision<AddDeviceResult> Decide(SubscriberState state, DateTimeOffset time)
+        {
+            secures = SecuresAll && LinkDecider.Find(state, read, time) is { SecuresAccount: true };
+            if (subscriber.Settings.Regions.Allows(Features.PasswordResets))
+                return PasswordResets.Decide(state, read, password, time, SecuresAll);
+            return RedemptionDecider.Decide(state, read, password, time, SecuresAll);
+        }
     }
 
     /// <inheritdoc cref="ISubscriberGrain.WithdrawLinksAsync"/>
@@ -118,10 +129,27 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     }
 
     /// <inheritdoc cref="IAccountSecurityGrain.SecureAsync"/>
-    public Task<RefusalReason?> SecureAsync(Caller caller, RequestId requestId, DeviceId by, CancellationToken cancellationToken)
+    public async Task<RefusalReason?> SecureAsync(Caller caller, RequestId requestId, DeviceId by, CancellationToken cancellationToken)
     {
         RequireSecuring();
-        return RunAsync(caller, requestId, by, (state, time) => AccountSecuring.Decide(state, requestId, by, time), cancellationToken);
+        var securesAll = SecuresAll;
+        var mayWait = securesAll && caller.Credential is null && by == DeviceId.Administration;
+        RefusalReason? refusal;
+        try
+        {
+            refusal = await RunAsync(
+                caller, requestId, by, (state, time) => AccountSecuring.Decide(state, requestId, by, time, securesAll ? time : null), cancellationToken);
+        }
+        catch (Exception exception) when (mayWait && exception is UnavailableException or CorruptReplicasException
+            && subscriber is { Hold: { } hold, Revocations: { } revocations })
+        {
+            await revocations.AddAsync(device: null, hold, cancellationToken);
+            return null;
+        }
+
+        if (securesAll && refusal is null)
+            await followProfile(cancellationToken);
+        return refusal;
     }
 
     /// <inheritdoc cref="IAccountSecurityGrain.AddPhoneAsync"/>

@@ -13,8 +13,10 @@ internal static class MailedLinks
     /// <summary>The most unexpired links of each purpose. A further one is refused, which also limits the mails that a stranger can cause.</summary>
     public const int MaximumLinks = 3;
 
+    /// <summary>The age from which an address or a link to the provider is unlikely to be a thief's.</summary>
+    public const int EstablishedDays = 30;
+
     private const int HashLength = 16;
-    private const int EstablishedDays = 30;
 
     public static bool IsMailed(this LinkPurpose purpose) => purpose is LinkPurpose.SignIn or LinkPurpose.ConfirmEmail;
 

@@ -13,9 +13,9 @@ internal static class PasswordResets
     public const string Label = "browser";
 
     /// <inheritdoc cref="RedemptionDecider.Decide"/>
-    public static Decision<AddDeviceResult> Decide(SubscriberState state, string secret, AppPassword password, DateTimeOffset time)
+    public static Decision<AddDeviceResult> Decide(SubscriberState state, string secret, AppPassword password, DateTimeOffset time, bool securesAll)
     {
-        var redemption = RedemptionDecider.Decide(state, secret, password, time);
+        var redemption = RedemptionDecider.Decide(state, secret, password, time, securesAll);
         var link = LinkDecider.Find(state, secret, time);
         var isReset = link is { Purpose: (int)LinkPurpose.Account, SecuresAccount: false } && link.By == DeviceId.Administration.Value;
         if (!isReset || redemption.Content is null)

@@ -46,8 +46,10 @@ internal static class ProviderDecider
     /// <param name="request">Checked by <see cref="Check"/>.</param>
     /// <param name="unseen">A random password that is never shown.</param>
     /// <param name="derive">Returns the password for a secret and the request's attempt.</param>
+    /// <param name="linksAt">The time to store with a new link; <see langword="null"/> until the upgrade to 0.8.0 is finalized.</param>
     /// <returns>A result without a device if the entry adds the browsers' device: its stamp is known only after the commit.</returns>
-    public static Decision<ProviderSignInResult> Decide(SubscriberState state, ProviderSignIn request, AppPassword unseen, Func<string, AppPassword> derive)
+    public static Decision<ProviderSignInResult> Decide(
+        SubscriberState state, ProviderSignIn request, AppPassword unseen, Func<string, AppPassword> derive, DateTimeOffset? linksAt = null)
     {
         var stored = state.Access().Provider;
         var link = stored?.Clone() ?? new StoredProviderLink();
@@ -55,6 +57,8 @@ internal static class ProviderDecider
         if (state.IsDeleted)
             return Refuse(ProviderRefusal.NoAccount).EvenIfDeleted();
 
+        if (ProviderAccess.Refuses(link, subject))
+            return Refuse(ProviderRefusal.OtherIdentity);
         var isLinked = link.Issuer == issuer && link.Subject == subject;
         if (!isLinked && !MayLink(state, request))
             return Refuse(ProviderRefusal.OtherIdentity);
@@ -62,6 +66,8 @@ internal static class ProviderDecider
             return Refuse(ProviderRefusal.Outdated);
         if (state.IsSuspended())
             return new Decision<ProviderSignInResult>(null, _ => throw AccountSuspension.Refusal());
+        if (!isLinked && linksAt is { } time)
+            link.LinkedUnixMs = time.ToUnixTimeMilliseconds();
         (link.Issuer, link.Subject, link.Salt) = (issuer, subject, link.Salt.IsEmpty ? Hash(unseen.Text) : link.Salt);
         List<Mutation> mutations = link.Equals(stored) ? [] : [AccessEntry.Change(state, access => Link(access, link))];
 

@@ -33,10 +33,12 @@ internal sealed class ProviderSignIns(SubscriberLedger subscriber, SubscriberCha
     {
         var ids = subscriber.Settings.Ids;
         var unseen = AppPassword.Generate(ids);
+        var storesTime = subscriber.Settings.Regions.Allows(Features.CompleteSecuring);
         return changes.RunAsync(
             Caller.Service, new RequestId(ids.NextId()),
             DeviceId.Administration,
-            (state, _) => ProviderDecider.Decide(state, request, unseen, secret => AppPassword.Derive(secret, request.Attempt, ids)),
+            (state, time) => ProviderDecider.Decide(
+                state, request, unseen, secret => AppPassword.Derive(secret, request.Attempt, ids), storesTime ? time : null),
             cancellationToken);
     }
 }

@@ -17,14 +17,15 @@ internal static class RedemptionDecider
     /// <param name="secret">A link's secret, or a recovery code.</param>
     /// <param name="password">The password derived from the secret and the attempt id. It also identifies a retry.</param>
     /// <param name="time">The current time.</param>
-    public static Decision<AddDeviceResult> Decide(SubscriberState state, string secret, AppPassword password, DateTimeOffset time)
+    /// <param name="securesAll">Whether the upgrade to 0.8.0 is finalized; see <see cref="AccountSecuring"/>.</param>
+    public static Decision<AddDeviceResult> Decide(SubscriberState state, string secret, AppPassword password, DateTimeOffset time, bool securesAll = false)
     {
         if (AppPassword.Find(state.Devices.Values, password.Text) is { } made && time - StateViews.ToTime(made.CreatedUnixMs) < RepeatWindow)
             return Decision<AddDeviceResult>.Nothing(Given(made, password));
         if (LinkDecider.Find(state, secret, time) is { } link)
         {
             if (link.SecuresAccount)
-                return Secure(state, link, password, time);
+                return Secure(state, link, password, time, securesAll);
             return link.OwnsAccount() ? GiveAccount(state, password, link, _ => { }) : GivePhone(state, link, password, time);
         }
 
@@ -55,12 +56,14 @@ internal static class RedemptionDecider
     }
 
     // The new password has a new label, so the list of signed-out devices and the history tell it from the one that may have been stolen.
-    private static Decision<AddDeviceResult> Secure(SubscriberState state, StoredLink link, AppPassword password, DateTimeOffset time)
+    private static Decision<AddDeviceResult> Secure(SubscriberState state, StoredLink link, AppPassword password, DateTimeOffset time, bool securesAll)
     {
         var added = DeviceDecider.Add(new DeviceId(FreeLabel(state, "account")), password, kind: DeviceKind.Account);
         var notified = MailedLinks.IsUnverified(state) ? null : StoredProfiles.Of(state).Email;
+        if (securesAll && notified is not null && TrustedAddress.IsSuspect(state, time))
+            notified = null;
         var result = Given(added.DeviceAdded.Device, password) with { NoticeEmail = notified };
-        return AccountSecuring.Commit(state, result, new DeviceId(link.By), time, added);
+        return AccountSecuring.Commit(state, result, new DeviceId(link.By), time, added, securesAll ? time : null);
     }
 
     // The device limit does not apply, because the holder of any phone could exhaust it. Other links to an account password are revoked.

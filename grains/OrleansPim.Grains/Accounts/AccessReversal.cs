@@ -32,7 +32,7 @@ internal sealed class AccessReversal(SubscriberLedger subscriber, SubscriberChan
 
         var steps = await StepAsync((state, time) => DecideFirstStep(state, past, change, time));
         if (change.IsSecuring)
-            steps += await StepAsync((state, _) => SecuringReversal.DecideShares(state, past.State));
+            steps += await StepAsync((state, _) => SecuringReversal.DecideRecord(state, past.State, past.At));
         steps += await StepAsync((state, _) => DecideConfirmation(state, past.State));
         if (!change.IsDryRun)
             await new ProfileChanges(subscriber, changes).FollowAsync(cancellationToken);

@@ -92,7 +92,16 @@ internal static class AccountDecider
         subscriber.CalendarLinks.Clear();
         subscriber.Access?.Links.Clear();
         subscriber.Deletion = null;
-        return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber), _ => true).EvenIfDeleted();
+        if (state.Stored.Terms is { IsRecycled: true } && subscriber.Profile is { } profile)
+            profile.TrustedEmail = null;
+        var entry = AccountRecord.ToEntry(subscriber);
+        if (state.Stored.Deletion.IsSecured)
+        {
+            subscriber.Access!.TypedEmail = past.Access().TypedEmail;
+            entry.Mutations.AddRange(DataRoutes.ResetDefaultCalendar(state));
+        }
+
+        return Decision<bool>.Commit(entry, _ => true).EvenIfDeleted();
     }
 
     private static StoredSchedulingOptions? RetireTokens(StoredSchedulingOptions? options) =>

@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Scheduling;
@@ -126,7 +127,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
             DeviceId.Administration,
             (state, _) => state.Stored.Deletion is { } latest && latest.BeforeSequence != deletion.BeforeSequence
                 ? Refuse("The account was restored and deleted again meanwhile, and it stays deleted.")
-                : decide(state, past),
+                : decide(state, AccountSecuring.ForReturn(state, past)),
             cancellationToken);
     }
 

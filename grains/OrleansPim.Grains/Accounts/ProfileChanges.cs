@@ -31,7 +31,8 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
             var (regions, edited) = (subscriber.Settings.Regions, edit(StoredProfiles.Of(state)));
             if (regions.Allows(Features.OnePhoneNumber) && state.Requests.Find(requestId) is null)
                 NumberDecider.PhoneOf(state, subscriber.Id).CheckEdit(edited.Trimmed().Phone);
-            return ProfileDecider.Decide(state, requestId, device, edited, regions.Allows(Features.SchedulingIdentities) ? time : null);
+            DateTimeOffset? changedAt = regions.Allows(Features.SchedulingIdentities) ? time : null;
+            return ProfileDecider.Decide(state, requestId, device, edited, changedAt, regions.Allows(Features.CompleteSecuring));
         }
     }
 
@@ -58,6 +59,24 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
         catch (Exception exception) when (exception is ReplicationException or UnavailableException)
         {
             throw new OutcomeUnknownException($"The profile was changed, but searches may not reflect it yet. Try again. {exception.Message}");
+        }
+    }
+
+    /// <summary>Updates the copy after a change that no caller waits for. After a failure, the next change of the profile updates it.</summary>
+    public void FollowInBackground()
+    {
+        subscriber.Blobs.Blobs.Background.Add(FollowLaterAsync());
+
+        async Task FollowLaterAsync()
+        {
+            try
+            {
+                await FollowAsync(CancellationToken.None);
+            }
+            catch (Exception exception) when (exception is ReplicationException or PimException)
+            {
+                // Logged or counted where it was thrown.
+            }
         }
     }
 

@@ -15,9 +15,10 @@ internal static class ProfileDecider
     /// <param name="device">The author.</param>
     /// <param name="profile">The new profile.</param>
     /// <param name="retiresAt">The time, if a replaced address is kept as a former one. Versions before 0.6.0 must not run any more.</param>
+    /// <param name="keepsTrusted">Whether the <see cref="TrustedAddress"/> is kept too. Versions before 0.8.0 must not run any more.</param>
     /// <exception cref="InvalidException">The account is deleted, or its creation was interrupted.</exception>
     public static Decision<bool> Decide(
-        SubscriberState state, RequestId requestId, DeviceId device, SubscriberProfile profile, DateTimeOffset? retiresAt = null)
+        SubscriberState state, RequestId requestId, DeviceId device, SubscriberProfile profile, DateTimeOffset? retiresAt = null, bool keepsTrusted = false)
     {
         if (state.Requests.Find(requestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.Profile) is not null)
             return Decision<bool>.Nothing(true);
@@ -50,6 +51,8 @@ internal static class ProfileDecider
             AccountRecord.TrimAccess(access);
         }
 
+        if (keepsTrusted && retiresAt is { } now)
+            TrustedAddress.Keep(state, subscriber, now);
         var entry = AccountRecord.ToEntry(subscriber, RequestKind.Profile);
         if (retiresAt is { } time && OtherAddresses.Retire(state, subscriber.Profile?.Email ?? string.Empty, time) is { } retirement)
             entry.Mutations.Add(retirement);

@@ -27,13 +27,18 @@ internal static class SecuringReversal
         return returning.Count == 0 ? Decision<int>.Nothing(0) : AccessEntry.Commit(1, returning);
     }
 
-    /// <summary>Resumes the shares that were open before, in the same epoch.</summary>
-    public static Decision<int> DecideShares(SubscriberState state, SubscriberState past)
+    /// <summary>Resumes the shares that were open before, in the same epoch, and restores the provider's link, the address and the default calendar.</summary>
+    public static Decision<int> DecideRecord(SubscriberState state, SubscriberState past, DateTimeOffset securedAt)
     {
         var open = past.Stored.Grants.Where(grant => grant.Epoch == state.Stored.Epoch).Select(grant => grant.Id).ToHashSet();
         var record = AccountRecord.Copy(state);
         foreach (var grant in record.Grants.Where(grant => open.Contains(grant.Id)))
             grant.Epoch = state.Stored.Epoch;
-        return AccountRecord.IsUnchanged(state, record) ? Decision<int>.Nothing(0) : AccessEntry.Commit(1, [AccountRecord.Replace(record)]);
+        DataRoutes.Reopen(record, past);
+        ProviderAccess.Revert(record.Access?.Provider, past.Access().Provider);
+        TrustedAddress.Revert(record, past, securedAt);
+        if (AccountRecord.IsUnchanged(state, record))
+            return Decision<int>.Nothing(0);
+        return AccessEntry.Commit(1, [AccountRecord.Replace(record), .. DataRoutes.RevertDefaultCalendar(state, past)]);
     }
 }

@@ -33,6 +33,8 @@ internal sealed class TermsChanges(SubscriberLedger subscriber, SubscriberChange
                 Caller.Service, requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideUnlink(state, requestId, time), cancellationToken);
         }
 
+        if (change is BlockProvider or RefuseIdentity or AdmitIdentity)
+            return await ChangeProviderAccessAsync(requestId, change, cancellationToken);
         if (change is EraseAccount)
             return await new AccountErasure(subscriber, changes).RunAsync(requestId, cancellationToken);
         if (change is RevertAccess revert)
@@ -44,5 +46,17 @@ internal sealed class TermsChanges(SubscriberLedger subscriber, SubscriberChange
         if (change is SuspendAccount or ResumeAccount or PublishStatus or SetNumber)
             await new ProfileChanges(subscriber, changes).FollowStatusAsync(cancellationToken);
         return dropped;
+    }
+
+    private Task<int> ChangeProviderAccessAsync(RequestId requestId, AccountChange change, CancellationToken cancellationToken)
+    {
+        if (!subscriber.Settings.Regions.Allows(Features.CompleteSecuring))
+        {
+            throw new InvalidException(
+                InvalidReason.UpgradeNotFinalized, "Version 0.7.0 would ignore this change. Upgrade all processes, and then run: pim upgrade finalize");
+        }
+
+        return changes.RunAsync(
+            Caller.Service, requestId, DeviceId.Administration, (state, time) => ProviderAccess.Decide(state, requestId, change, time), cancellationToken);
     }
 }

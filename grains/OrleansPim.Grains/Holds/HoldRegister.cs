@@ -131,11 +131,16 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
     public void NoteEnded(HoldEvidence hold) => _holds.End(hold);
 
     /// <summary>Stores a revocation and the mark of its hold on a quorum, in place of an earlier one of the same device.</summary>
+    /// <remarks>Without a device, the whole account is to be secured.</remarks>
     /// <exception cref="UnavailableException">Too many revocations are pending.</exception>
     /// <exception cref="ReplicationException">It may or may not be stored; repeat the call.</exception>
-    public Task AddRevocationAsync(SubscriberId subscriber, DeviceId device, Hold hold, CancellationToken cancellationToken)
+    public Task AddRevocationAsync(SubscriberId subscriber, DeviceId? device, Hold hold, CancellationToken cancellationToken)
     {
-        var added = new PendingRevocation { Subscriber = subscriber.Value, Device = device.Value, RequestId = settings.Ids.NextId().ToString("N") };
+        var added = new PendingRevocation { Subscriber = subscriber.Value, RequestId = settings.Ids.NextId().ToString("N") };
+        if (device is { } revoked)
+            added.Device = revoked.Value;
+        else
+            added.SecuredUnixMs = settings.Time.GetUtcNow().ToUnixTimeMilliseconds();
         if (hold.Epoch is { } epoch)
             (added.MarkEpoch, added.MarkSequence) = (FormerEpochs.ToBytes(epoch), hold.Witnessed);
         return ChangeAsync(Add, acceptsLoss: true, cancellationToken);

@@ -6,7 +6,7 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Ledger;
 
-/// <summary>Commits the revocations that were acknowledged during a hold, before the subscriber is served again.</summary>
+/// <summary>Commits the revocations and securings that were acknowledged during a hold, before the subscriber is served again.</summary>
 /// <remarks>
 /// A ledger on hold takes no entry, because that entry could outrank data that may still return. So the revocation waits in the <see cref="HoldRegister"/>.
 /// A hold can end in many ways, even with its activation. Every read and every change therefore calls <see cref="ApplyAsync"/> first, and fails if that does.
@@ -16,13 +16,14 @@ namespace OrleansPim.Grains.Ledger;
 /// </remarks>
 internal sealed class HeldRevocations(
     SubscriberLedger subscriber, SubscriberChanges changes, HoldRegister register,
-    Func<SubscriberState, RequestId, DeviceId, DateTimeOffset, Decision<bool>> decideRevocation)
+    Func<SubscriberState, RequestId, DeviceId, DateTimeOffset, Decision<bool>> decideRevocation,
+    Func<SubscriberState, RequestId, DateTimeOffset, DateTimeOffset, Decision<bool>> decideSecuring, Action afterSecuring)
 {
     // One element for each call of CommitAsync that is in progress.
     private readonly List<RequestId> _committing = [];
 
     /// <inheritdoc cref="HoldRegister.AddRevocationAsync"/>
-    public Task AddAsync(DeviceId device, Hold hold, CancellationToken cancellationToken) =>
+    public Task AddAsync(DeviceId? device, Hold hold, CancellationToken cancellationToken) =>
         register.AddRevocationAsync(subscriber.Id, device, hold, cancellationToken);
 
     /// <summary>Places the hold again if a state is behind the mark of a pending revocation. Commits nothing.</summary>
@@ -57,7 +58,8 @@ internal sealed class HeldRevocations(
     private async Task CommitAsync(PendingRevocation revocation, CancellationToken cancellationToken)
     {
         CallContext.RaisePurpose(CallPurpose.Revocation);
-        var (id, device) = (new RequestId(Guid.Parse(revocation.RequestId)), new DeviceId(revocation.Device));
+        var id = new RequestId(Guid.Parse(revocation.RequestId));
+        var secures = revocation.SecuredUnixMs != 0;
         var decidedOn = SubscriberState.Empty;
         _committing.Add(id);
         try
@@ -81,13 +83,17 @@ internal sealed class HeldRevocations(
         // A decision without an entry has been confirmed by a quorum (rule L5), so this state is not stale.
         CheckMark(decidedOn, revocation);
         register.NoteApplied(revocation);
+        if (secures)
+            afterSecuring();
 
         Decision<bool> Decide(SubscriberState state, DateTimeOffset time)
         {
             decidedOn = state;
-            return state.Sequence == 0 || IsBehind(state, revocation)
-                ? Decision<bool>.Nothing(false).EvenIfDeleted()
-                : decideRevocation(state, id, device, time);
+            if (state.Sequence == 0 || IsBehind(state, revocation))
+                return Decision<bool>.Nothing(false).EvenIfDeleted();
+            return secures
+                ? decideSecuring(state, id, time, StateViews.ToTime(revocation.SecuredUnixMs))
+                : decideRevocation(state, id, new DeviceId(revocation.Device), time);
         }
     }
 }

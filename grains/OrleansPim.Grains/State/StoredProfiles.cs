@@ -20,7 +20,7 @@ internal static class StoredProfiles
     /// <summary>The note for a state.</summary>
     public static ByteString NoteOf(SubscriberState state, bool? isEmailConfirmed)
     {
-        var note = new StoredProfile(Find(state) ?? new StoredProfile()) { IsSuspended = state.IsSuspended() && !state.IsDeleted };
+        var note = new StoredProfile(Find(state) ?? new StoredProfile()) { IsSuspended = state.IsSuspended() && !state.IsDeleted, TrustedEmail = null };
         note.Deleted = state.Stored.Deletion?.Profile;
         if (note.Email.Length > 0 && isEmailConfirmed is { } known)
             note.IsEmailConfirmed = known;

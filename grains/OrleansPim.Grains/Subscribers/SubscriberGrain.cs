@@ -97,10 +97,12 @@ internal sealed partial class SubscriberGrain
         _acceptance = new LossAcceptance(_ledger, _changes);
         _removal = new AccountRemoval(_ledger, _changes, _historyRestore);
         _logins = new DeviceLogins(settings.Time);
-        _access = new AccountAccess(_ledger, _changes, _logins);
+        _access = new AccountAccess(_ledger, _changes, _logins, _profile.FollowAsync);
         _devices = new AccountDevices(_ledger, _changes, _logins, _access.Failures, _offload, _history, _items.Uploads);
         _syncs = new SyncAnswers(_ledger, _changes, holds);
-        _ledger.Revocations = holds is null ? null : new HeldRevocations(_ledger, _changes, holds, SignOutDecider.DecideRevocation);
+        _ledger.Revocations = holds is null
+            ? null
+            : new HeldRevocations(_ledger, _changes, holds, SignOutDecider.DecideRevocation, AccountSecuring.DecideAfterHold, _profile.FollowInBackground);
         _ledger.StoredHolds = holds is null ? null : new StoredHolds(_ledger, holds, silos);
         _ledger.Marks.Paused = services.Paused;
         _wait = new ChangeWait(_ledger, services.Stopping);

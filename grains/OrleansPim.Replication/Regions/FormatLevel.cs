@@ -110,6 +110,9 @@ internal static class Features
     /// <summary>A link that secures the account. It would only replace the account password.</summary>
     public const FormatLevel SecuredAccounts = FormatLevel.Version7;
 
+    /// <summary>Securing resets the provider's link, the address and received shares, also of a deleted or held account. It would admit the thief.</summary>
+    public const FormatLevel CompleteSecuring = FormatLevel.Version8;
+
     /// <summary>A sign-out that ends the copies of a session's cookie. Its silos lack the call, and its gateways would accept the cookie.</summary>
     public const FormatLevel EndedSessions = FormatLevel.Version8;
 

@@ -2,6 +2,7 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.State;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.Subscribers;
@@ -14,7 +15,8 @@ internal sealed class AccessWorld
     public AccessWorld(SimulatedCluster cluster)
     {
         Subscriber = new SubscriberWorld(cluster);
-        Access = new AccountAccess(Subscriber.Ledger, Subscriber.Changes, new DeviceLogins(cluster.Time));
+        var profile = new ProfileChanges(Subscriber.Ledger, Subscriber.Changes);
+        Access = new AccountAccess(Subscriber.Ledger, Subscriber.Changes, new DeviceLogins(cluster.Time), profile.FollowAsync);
     }
 
     public static DeviceId First => SubscriberWorld.Device;

@@ -274,6 +274,22 @@ public sealed class HoldRegisterTests : IDisposable
         Assert.Equal([Tablet], (await NewGrain(null).GetInfoAsync(ReadConsistency.Linearizable, Stop)).Devices.Select(device => device.Id));
     });
 
+    [Theory, InlineData(true), InlineData(false)]
+    public Task Account_that_is_secured_during_a_hold_is_secured_before_it_is_served(bool isAccepted) => GrainScheduler.RunAsync(async () =>
+    {
+        var (grain, password, info) = await ProvisionAsync(NewSilo());
+        await HoldAsync(grain, isAccepted ? info : info with { Epoch = _cluster.Ids.NextId() });
+
+        Assert.Null(await grain.SecureAsync(NewId(), DeviceId.Administration, Stop));
+        Assert.Equal(info.Sequence, (await Settings.ReadHeadAsync(new LedgerId(Ann.Value), Stop))!.Sequence);
+        if (isAccepted)
+            await grain.AcceptLossAsync(Stop);
+        var serving = isAccepted ? grain : NewGrain(NewSilo());
+
+        Assert.Null((await serving.AuthenticateAsync(password, Stop)).Device);
+        Assert.Empty((await NewGrain(null).GetInfoAsync(ReadConsistency.Linearizable, Stop)).Devices);
+    });
+
     [Fact]
     public Task Device_of_a_lost_ledger_is_revoked_when_the_ledger_returns() => GrainScheduler.RunAsync(async () =>
     {

@@ -78,11 +78,26 @@ public sealed class AccountRecordTests
         var state = _largest with { Uploads = [.. uploads] };
         var password = DeviceDecider.Add(new DeviceId(new string('a', 64)), AppPassword.Generate(_world.Ids));
 
-        var secured = AccountSecuring.Commit(state, true, DeviceId.Administration, Now, password);
+        var secured = AccountSecuring.Commit(state, true, DeviceId.Administration, Now, password, orderedAt: Now);
         var revoked = SignOutDecider.DecideRevocation(state, new RequestId(_world.Ids.NextId()), new DeviceId(Label(0)), Now);
 
         Assert.InRange(secured.Content!.Value.Length, 1, Entry.MaximumContentLength);
         Assert.InRange(revoked.Content!.Value.Length, 1, Entry.MaximumContentLength);
+    }
+
+    [Fact]
+    public void Trusted_address_needs_no_more_space_than_the_largest_profile()
+    {
+        var trusted = new StoredTrustedEmail { Address = new string('a', SubscriberProfile.MaximumLength), IsProvisioned = true, ReplacedUnixMs = Time };
+        var state = _largest with { Stored = new StoredSubscriber(_largest.Stored) { Profile = new StoredProfile { TrustedEmail = trusted } } };
+        var (full, typed) = (AccountRecord.Copy(_largest), AccountRecord.Copy(_largest));
+        typed.Profile.ClearOwnEmail();
+
+        TrustedAddress.Keep(state, full, Now);
+        TrustedAddress.Keep(state, typed, Now);
+
+        Assert.Equal((_largest.Stored.Profile, trusted), (full.Profile, typed.Profile.TrustedEmail));
+        Assert.InRange(typed.Profile.CalculateSize(), 1, full.Profile.CalculateSize());
     }
 
     // The longest entry with a record: it also revokes all other devices and adds one.
@@ -254,7 +269,9 @@ public sealed class AccountRecordTests
     {
         (access.RecoverySalt, access.RecoveryMakerSalt, access.RecoveryMaker, access.HasOwnPassword) = (Bytes(16), Bytes(16), Label(99), true);
         (access.EmailConfirmation, access.IsWelcomeDismissed) = (Bytes(16), true);
-        access.Provider = new StoredProviderLink { Issuer = -1, Subject = Bytes(16), NotBeforeUnixMs = Time, Salt = Bytes(16) };
+        access.Provider = new StoredProviderLink { Issuer = -1, Subject = Bytes(16), NotBeforeUnixMs = Time, Salt = Bytes(16), LinkedUnixMs = Time };
+        access.Provider.IsBlocked = true;
+        access.Provider.Refused.AddRange(Enumerable.Repeat(new StoredRefusedIdentity { Key = -1, LinkedUnixMs = Time }, ProviderAccess.MaximumRefused));
         access.RecoveryCodes.AddRange(Enumerable.Repeat(Bytes(16), RecoveryCodes.Count));
         access.SessionEnds.Add(new StoredSessionEnd { DeviceStamp = -1, BeforeUnixMs = Time });
         access.Claims.AddRange(Enumerable.Repeat(new StoredClaim { BeforeSequence = Sequence, RequestId = Bytes(16) }, DeletionWindows.Maximum));

@@ -89,7 +89,6 @@ public sealed class DeletedAccountTests
         ["RevertRelease"] = () => Ann.RevertReleaseAsync(new RevertRequest { Release = "0.9" }, Stop),
         ["Resync"] = () => Ann.ResyncAsync(ResyncTags.Renew, Stop),
         ["ChangeAccount"] = () => Ann.ChangeAccountAsync(Id, new SetPlan(new AccountPlan { Name = "S" }), Stop),
-        ["Secure"] = () => Ann.SecureAsync(Id, DeviceId.Administration, Stop),
         ["AddPhone"] = () => Ann.AddPhoneAsync(Id, Phone, "Tablet", Stop),
         ["ResumeListings"] = () => Ann.ResumeListingsAsync(default, Phone, Stop),
         ["SettleDeletions"] = () => Ann.SettleDeletionsAsync(Id, Phone, [1], isOnPurpose: true, Stop),
@@ -181,6 +180,7 @@ public sealed class DeletedAccountTests
 
         // It only removes access. A revocation that was accepted during a hold must commit, or no later call could succeed.
         ["RevokeDevice"] = async () => Assert.False(await Ann.RevokeDeviceAsync(Id, Phone, Stop)),
+        ["Secure"] = async () => Assert.Null(await Ann.SecureAsync(Id, DeviceId.Administration, Stop)),
 
         // Surveys of all subscribers: the search index, and the versions that wrote.
         ["PublishProfile"] = async () => Assert.Equal(SubscriberProfile.Empty, await Ann.PublishProfileAsync(Stop)),
