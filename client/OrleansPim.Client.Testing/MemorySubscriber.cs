@@ -74,6 +74,9 @@ internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFa
     public Task<RefusalReason?> SecureAsync(RequestId requestId, DeviceId by, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.SecureAsync(requestId, by, cancellationToken));
 
+    public Task<IReadOnlyList<AccessChange>> GetAccessChangesAsync(CancellationToken cancellationToken) =>
+        RunAsync(grain => grain.GetAccessChangesAsync(cancellationToken));
+
     public Task<AddDeviceResult> AddPhoneAsync(RequestId attempt, DeviceId by, string name, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.AddPhoneAsync(attempt, by, name, cancellationToken));
 

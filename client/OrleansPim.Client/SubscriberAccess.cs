@@ -46,6 +46,10 @@ public sealed class SubscriberAccess
     public Task<RefusalReason?> SecureAsync(RequestId requestId, DeviceId by, CancellationToken cancellationToken = default) =>
         Calls().ExecuteLongAsync(_grain, (grain, token) => grain.SecureAsync(requestId, by, token), isChange: true, cancellationToken);
 
+    /// <inheritdoc cref="IAccountSecurityGrain.GetAccessChangesAsync"/>
+    internal Task<IReadOnlyList<AccessChange>> GetChangesAsync(CancellationToken cancellationToken) =>
+        Calls().ExecuteLongAsync(_grain, static (grain, token) => grain.GetAccessChangesAsync(token), isChange: false, cancellationToken);
+
     /// <inheritdoc cref="ISubscriberGrain.GetAccessAsync"/>
     public Task<AccessInfo> GetAsync(CancellationToken cancellationToken = default) =>
         Calls().ExecuteLongAsync(_grain, static (grain, token) => grain.GetAccessAsync(token), isChange: false, cancellationToken);

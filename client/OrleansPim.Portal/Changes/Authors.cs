@@ -22,8 +22,15 @@ internal sealed class Authors(Visit visit, AccessInfo access)
 
     public static async Task<Authors> ReadAsync(Visit visit) => new(visit, await visit.Subscriber.Access.GetAsync(visit.Cancellation));
 
-    /// <summary>An author's name, for use alone or at the start of a sentence.</summary>
-    public string NameOf(DeviceId author) => NameOf(visit, _devices, author);
+    /// <summary>An author's name, for use alone or at the start of a sentence. A signed-out device is told from another one with its name.</summary>
+    public string NameOf(DeviceId author)
+    {
+        var (name, id) = (NameOf(visit, _devices, author), author.SignedInWith() ?? author);
+        if (access.SignedOut.FirstOrDefault(one => one.Device.Id == id) is not { } former)
+            return name;
+        var hasNamesake = _devices.Any(other => other.Id != id && other.NameIn(visit.Words) == former.Device.NameIn(visit.Words));
+        return hasNamesake ? visit.Words["history.by.former", name, visit.Words.Moment(former.At)] : name;
+    }
 
     /// <summary>An author's name, looked up in the given devices.</summary>
     public static string NameOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId author) => author == DeviceId.Administration ? visit.Words["history.by.staff"]

@@ -42,6 +42,12 @@ public interface IAccountSecurityGrain : IGrainWithStringKey
     Task<int> WithdrawStaffLinksAsync(string? seenBy, DateTimeOffset? until, CancellationToken cancellationToken) =>
         throw new NotSupportedException("This implementation withdraws only all links at once.");
 
+    /// <summary>Lists the changes of access and identity in the complete history, newest first; see <see cref="AccessChange.MaximumOfKind"/>.</summary>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: the history has a gap.</exception>
+    [Alias("GetAccessChanges")]
+    Task<IReadOnlyList<AccessChange>> GetAccessChangesAsync(CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This implementation does not list changes of access.");
+
     /// <summary>Adds a phone that can use all data, and does not own the account.</summary>
     /// <param name="attempt">A random id. A repeated call returns the same password, so the id must be kept secret.</param>
     /// <param name="by">The signed-in device that asks.</param>

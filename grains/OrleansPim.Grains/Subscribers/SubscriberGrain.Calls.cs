@@ -169,6 +169,10 @@ internal sealed partial class SubscriberGrain
         ServeAsync(caller => RunRevocationAsync(() => _access.SecureAsync(caller, requestId, by, cancellationToken)));
 
     [Allows(Callers.Account)]
+    public Task<IReadOnlyList<AccessChange>> GetAccessChangesAsync(CancellationToken cancellationToken) =>
+        ServeAsync(caller => AccessHistory.ReadAsync(caller, _ledger, cancellationToken));
+
+    [Allows(Callers.Account)]
     public Task<AddDeviceResult> AddPhoneAsync(RequestId attempt, DeviceId by, string name, CancellationToken cancellationToken) =>
         ServeAsync(caller => _access.AddPhoneAsync(caller, attempt, by, name, cancellationToken));
 

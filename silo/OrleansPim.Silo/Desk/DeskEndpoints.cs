@@ -49,6 +49,7 @@ internal static class DeskEndpoints
         desk.MapGet("/{id}/zones", ZoneSurvey.ShowAsync);
         desk.MapGoingBack();
         desk.MapAccessOrders();
+        desk.MapSecuringOrders();
         desk.MapProfileOrders();
         desk.MapNumberOrder();
         desk.MapReturnOrder();

@@ -86,6 +86,7 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
         new("/desk/{id}/before/{entry}", "/desk/{id}/before/{entry}?last={entry}"),
         new("/desk/{id}/doubles"),
         new("/desk/{id}/profile"),
+        new("/desk/{id}/security"),
         new("/desk/{id}/zones"),
         new("/desk/{**path}", "/desk/{id}/no/such/page", Status: 404),
     ];

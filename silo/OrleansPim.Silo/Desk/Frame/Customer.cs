@@ -28,6 +28,8 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
 
     public string Path => PathOf(Info.Id.Value);
 
+    public bool HasOwner => Access.Devices.Any(device => device.OwnsAccount);
+
     /// <summary>Where the customer lives; <see langword="null"/> if the profile does not say.</summary>
     public DateTimeZone? Zone => Profile.TimeZone is { } id ? ZoneDatabase.Current.Zones.GetZoneOrNull(id) : null;
 
@@ -48,8 +50,16 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
     /// <summary>How many items all collections of a kind have.</summary>
     public int Count(CollectionKind kind) => Info.Collections.Where(one => one.Id.Kind == kind).Sum(one => one.ItemCount);
 
-    /// <summary>The display name of a device, which may be signed out.</summary>
-    public string NameOf(DeviceId device, Words words) => Find(device).IsInitial() ? words["desk.device.initial"] : Find(device)?.Name ?? device.Value;
+    /// <summary>The display name of a device, which may be signed out. That tells it from a successor with the same name.</summary>
+    public string NameOf(DeviceId device, Words words)
+    {
+        if (Find(device) is not { } found)
+            return device.Value;
+        var name = NameOf(found, words);
+        var hasNamesake = Known.Any(other => other.Id != device && NameOf(other, words) == name);
+        var former = Access.SignedOut.FirstOrDefault(one => one.Device.Id == device);
+        return hasNamesake && former is not null ? words["desk.device.former", name, words.Moment(former.At)] : name;
+    }
 
     /// <summary>An author as the subject of a sentence. A password deletes nothing, but a device does.</summary>
     public string SubjectOf(DeviceId author, Words words) => Find(author).IsInitial() ? words["desk.by.initial"] : AuthorOf(author, words);
@@ -77,7 +87,16 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
         : device.Person() is { } person ? words["desk.by.person", person]
         : NameOf(device, words);
 
-    private DeviceInfo? Find(DeviceId device) => Access.Devices.Concat(Access.SignedOut.Select(one => one.Device)).FirstOrDefault(one => one.Id == device);
+    private IEnumerable<DeviceInfo> Known => Access.Devices.Concat(Access.SignedOut.Select(one => one.Device));
+
+    private DeviceInfo? Find(DeviceId device) => Known.FirstOrDefault(one => one.Id == device);
+
+    private static string NameOf(DeviceInfo device, Words words) => device switch
+    {
+        { Kind: DeviceKind.Account } => words["desk.device.account"],
+        _ when device.IsInitial() => words["desk.device.initial"],
+        _ => device.Name ?? device.Id.Value,
+    };
 
     private static string Initial(string word) => System.Globalization.StringInfo.GetNextTextElement(word).ToUpperInvariant();
 }

@@ -30,15 +30,18 @@ internal sealed class DeskActions(AdminActions actions, LastPresses presses, Tim
         var (detached, id) = (new DeskVisit(visit.Http) { Stop = limit.Token }, IdOf(visit));
         return await presses.RunOnceAsync($"{Caller.Of(visit.Http).Name} {visit.Id}", id, async () =>
         {
+            if (order.RunForAnyAccount is { } run)
+                return await actions.RunAsync(ActionOf(kind: null), () => run(detached, id), detached.Stop);
             var press = new Press(detached, await detached.ReadCustomerAsync(), id);
             if (press.Customer.Info.DeletedAt is not null && !order.IsForDeleted)
                 return detached.Show(Trouble.Conflict("deleted"));
             var plan = await order.Prepare(press);
             if (plan.Refusal is { } refusal)
                 return refusal;
-            var action = AdminAction.Of(visit.Http, plan.Kind ?? order.Describe(visit), [visit.Route("id")], reason) with { IsReasonTold = true };
-            return await actions.RunAsync(action, plan.Run!, detached.Stop);
+            return await actions.RunAsync(ActionOf(plan.Kind), plan.Run!, detached.Stop);
         });
+
+        AdminAction ActionOf(ActionKind? kind) => AdminAction.Of(visit.Http, kind ?? order.Describe(visit), [visit.Route("id")], reason) with { IsReasonTold = true };
     }
 
     // A form may have two buttons, and its reason may be corrected before it is tried again.

@@ -12,6 +12,9 @@ internal sealed record DeskOrder(Func<DeskVisit, ActionKind> Describe, Func<Pres
 {
     /// <summary>Whether a deleted account accepts the action.</summary>
     public bool IsForDeleted { get; init; }
+
+    /// <summary>The work of an action that needs no customer data, and so also applies to an account that is deleted or on hold.</summary>
+    public Func<DeskVisit, RequestId, Task<IResult>>? RunForAnyAccount { get; init; }
 }
 
 /// <summary>A submitted form (a button press).</summary>
@@ -45,6 +48,10 @@ internal static class DeskOrderRoutes
     /// <summary>Maps an admin action.</summary>
     public static void MapOrder(this IEndpointRouteBuilder desk, string pattern, DeskOrder order) =>
         desk.MapPost(pattern, (DeskVisit visit, DeskActions actions) => actions.RunAsync(visit, order)).WithMetadata(ActionRoute.Mark, order);
+
+    /// <summary>Maps an admin action that also applies to an account that is deleted or on hold.</summary>
+    public static void MapOrderForAnyAccount(this IEndpointRouteBuilder desk, string pattern, ActionKind kind, Func<DeskVisit, RequestId, Task<IResult>> run) =>
+        desk.MapOrder(pattern, new DeskOrder(_ => kind, press => Task.FromResult(new Plan(() => run(press.Visit, press.Id)))) { RunForAnyAccount = run });
 
     /// <summary>Maps an admin action whose validation needs only the customer data that is already loaded.</summary>
     public static void MapOrder(this IEndpointRouteBuilder desk, string pattern, Func<DeskVisit, ActionKind> describe, Func<Press, Plan> prepare) =>

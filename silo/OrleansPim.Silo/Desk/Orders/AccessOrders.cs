@@ -7,6 +7,7 @@ using OrleansPim.Outbound.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Desk.Frame;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers.Accounts;
@@ -22,13 +23,16 @@ internal static class AccessOrders
     /// <summary>How long a link for a forgotten password works.</summary>
     public static readonly TimeSpan AccountLifetime = TimeSpan.FromDays(1);
 
+    private static readonly ActionKind Ownership =
+        AccountActions.Access("show a link that gives the ownership of the account", AccountOrderKinds.SendLink) with { Approval = ApprovalRule.SecondPerson };
+
     public static void MapAccessOrders(this IEndpointRouteBuilder desk)
     {
         desk.MapOrder("/{id}/devices/{device}/sign-out", visit => AccountActions.RevokeDevice(visit.Route("device")), PrepareSignOut);
         desk.MapOrder("/{id}/devices/{device}/return", visit => AccountActions.ReturnDevice(visit.Route("device")), PrepareReturn);
         desk.MapOrder("/{id}/links/withdraw", _ => AccountActions.Access("end all open links", AccountOrderKinds.WithdrawLink), PrepareWithdrawal);
         desk.MapOrder("/{id}/links/{until}/withdraw", _ => AccountActions.Access("end one open link", AccountOrderKinds.WithdrawLink), PrepareLinkWithdrawal);
-        desk.MapOrder("/{id}/secure", _ => AccountActions.Secure, PrepareSecuring);
+        desk.MapOrder("/{id}/links/ownership", _ => Ownership, PrepareOwnership);
         MapLink(LinkPurpose.Phone, "a further phone");
         MapLink(LinkPurpose.Account, "a forgotten password");
 
@@ -47,7 +51,7 @@ internal static class AccessOrders
     /// <remarks>An unconfirmed address of an account without an owner may be that of the thief against whom it was secured.</remarks>
     public static string? FindAddress(DeskVisit visit, Customer customer)
     {
-        var isSuspect = customer.Info.SignIn is { IsEmailUnverified: true } && !customer.Access.Devices.Any(device => device.OwnsAccount);
+        var isSuspect = customer.Info.SignIn is { IsEmailUnverified: true } && !customer.HasOwner;
         return visit.Get<MailQueue>().IsConfigured && FindPages(visit) is not null && !isSuspect ? customer.Profile.Email : null;
     }
 
@@ -105,13 +109,12 @@ internal static class AccessOrders
     // A link is named by its expiry, because the desk must not see the secret of a mailed one.
     private static string NameOf(DateTimeOffset until) => until.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture);
 
-    private static Plan PrepareSecuring(Press press) => new(async () =>
-    {
-        await press.Visit.Get<AccountControl>().SecureAsync(press.Customer.Info.Id, press.Id, press.Visit.Stop);
-        return press.Tell(new Done(press.Words["desk.secured"], press.Words["desk.secured.text"]));
-    });
+    // An account without an owner is like a new one, whose setup link an operator sees too.
+    private static Plan PrepareOwnership(Press press) => press.Customer.HasOwner
+        ? press.Refuse(Trouble.Conflict("has-owner"))
+        : PrepareLink(press, LinkPurpose.Account, to: null, isApproved: true);
 
-    private static Plan PrepareLink(Press press, LinkPurpose purpose, string? to) => new(async () =>
+    private static Plan PrepareLink(Press press, LinkPurpose purpose, string? to, bool isApproved = false) => new(async () =>
     {
         var (visit, words) = (press.Visit, press.Words);
 
@@ -119,7 +122,7 @@ internal static class AccessOrders
         var request = new LinkRequest(purpose, DeviceId.Administration)
         {
             Lifetime = purpose == LinkPurpose.Account ? AccountLifetime : PhoneLifetime,
-            IsSeenByStaff = to is null || press.Customer.Info is { IsEmailByStaff: true } or { SignIn.IsEmailUnverified: true },
+            IsSeenByStaff = !isApproved && (to is null || press.Customer.Info is { IsEmailByStaff: true } or { SignIn.IsEmailUnverified: true }),
             Email = to,
         };
         if (request.IsSeenByStaff)

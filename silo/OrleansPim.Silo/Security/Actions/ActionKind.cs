@@ -21,7 +21,8 @@ internal sealed record ActionKind(string Description, AuditRule Audit = AuditRul
     public AccountSnapshot? Before { get; init; }
 
     /// <summary>Whether the action counts towards even an owner's hourly limit of accounts, and towards a program's daily limit (its share).</summary>
-    public bool HurtsMany => Approval is ApprovalRule.OverLimit or ApprovalRule.OverLimitPerList or ApprovalRule.AlwaysAndOverLimit;
+    public bool HurtsMany => Approval is ApprovalRule.OverLimit or ApprovalRule.OverLimitPerList or ApprovalRule.AlwaysAndOverLimit
+        or ApprovalRule.SecondPerson;
 }
 
 /// <summary>How an admin action is written to the audit log. It is always written before the work begins.</summary>
@@ -60,4 +61,7 @@ internal enum ApprovalRule
 
     /// <summary>Both <see cref="Always"/> and <see cref="OverLimit"/>, so that it is limited with a single owner too.</summary>
     AlwaysAndOverLimit,
+
+    /// <summary>Always, unless the actor is an owner whom nobody could approve. <see cref="OverLimit"/> applies too.</summary>
+    SecondPerson,
 }

@@ -119,6 +119,8 @@ internal sealed class AdminActions(
         var (whom, list) = ScopeOf(action, record);
         if (rule is ApprovalRule.Always or ApprovalRule.AlwaysAndOverLimit && await approvals.AskAsync(record, whom, list, cancellationToken) is { } pending)
             return (pending, false);
+        if (rule == ApprovalRule.SecondPerson && await approvals.AskSecondPersonAsync(record, whom, list, cancellationToken) is { } waiting)
+            return (waiting, false);
         if (rule is ApprovalRule.Never or ApprovalRule.Always || (rule == ApprovalRule.OverLimitUnlessOwner && !AccountLimit.IsFor(record.Role)))
             return (null, false);
 

@@ -27,6 +27,11 @@ internal sealed class ApprovalStore(DocumentPool documents, OperatorStore operat
     public async Task<ApprovalRequest?> AskForMoreAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
         (await operators.GetAsync(cancellationToken)).HasApprover(order.By, time.GetUtcNow()) ? await FindAsync(order, whom, list, cancellationToken) : null;
 
+    /// <summary>The same for an action that only an owner may ever do alone. Anybody else waits even if no owner is named yet.</summary>
+    /// <inheritdoc cref="AskAsync"/>
+    public Task<ApprovalRequest?> AskSecondPersonAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
+        order.Role == OperatorRole.Owner ? AskForMoreAsync(order, whom, list, cancellationToken) : FindAsync(order, whom, list, cancellationToken);
+
     /// <summary>Whether an action may run now. For read-only processes, which cannot store a request.</summary>
     /// <inheritdoc cref="AskAsync"/>
     public async Task<bool> IsApprovedAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>

@@ -258,6 +258,22 @@ public sealed class AccountSecuringTests
         Assert.Null(await SignInAsync("customer"));
     });
 
+    [Fact]
+    public Task Changes_of_the_thief_are_listed_and_many_of_one_kind_hide_no_other() => RunAsync(async () =>
+    {
+        await OpenAllWaysAsync();
+        for (var count = 0; count <= AccessChange.MaximumOfKind; count++)
+            await Ann.SetProfileAsync(_world.NewId(), First, new SubscriberProfile { Name = $"Eve {count}", Email = Thiefs }, Stop);
+        await SecureAsync();
+
+        var changes = (await Ann.GetAccessChangesAsync(Stop)).ToLookup(change => change.Kind == AccessChangeKind.Name);
+
+        Assert.Equal((AccessChange.MaximumOfKind, "Eve 19", "Eve 20"), (changes[true].Count(), changes[true].First().Before, changes[true].First().After));
+        Assert.Equal(
+            ["Email ", "Secured ", "ShareAccepted eve", $"Email {Thiefs}", "ShareGiven eve", "Device Thief", "ProviderLinked ", "Device first"],
+            changes[false].Select(change => $"{change.Kind} {change.After}"));
+    });
+
     // Version 0.7.0 may still run, compares its own decisions with these, and would ignore the new fields.
     [Fact]
     public Task Securing_is_that_of_version_7_until_the_upgrade_is_finalized() => RunAsync(async () =>

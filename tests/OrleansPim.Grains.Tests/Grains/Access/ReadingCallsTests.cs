@@ -52,6 +52,7 @@ public sealed class ReadingCallsTests
     {
         ["GetInfo"] = () => _ann.GetInfoAsync(ReadConsistency.Bounded, Stop),
         ["GetAccess"] = () => _ann.GetAccessAsync(Stop),
+        ["GetAccessChanges"] = () => _ann.GetAccessChangesAsync(Stop),
         ["GetPhotoBackups"] = () => _ann.GetPhotoBackupsAsync(Stop),
         ["FindPhotoByNumber"] = () => _ann.FindPhotoByNumberAsync(1, Stop),
         ["GetStanding"] = () => _ann.GetStandingAsync(Stop),

@@ -80,6 +80,7 @@ public sealed class DeletedAccountTests
         ["WriteChunk"] = () => Ann.WriteChunkAsync(new Immutable<byte[]>([2]), Stop),
         ["Change"] = () => Ann.ChangeAsync(Put("late"), Stop),
         ["GetHistory"] = () => Ann.GetHistoryAsync(new HistoryRequest(), Stop),
+        ["GetAccessChanges"] = () => Ann.GetAccessChangesAsync(Stop),
         ["GetDetails"] = () => Ann.GetDetailsAsync(new DetailsRequest(new ChangeSpan(2, long.MaxValue, null), default, OnlyRemovals: false), Stop),
         ["FindSequence"] = () => Ann.FindSequenceAsync(_world.Cluster.Time.GetUtcNow(), Stop),
         ["Restore"] = () => Ann.RestoreAsync(new RestoreRequest { Sequence = _poll.Since }, Stop),

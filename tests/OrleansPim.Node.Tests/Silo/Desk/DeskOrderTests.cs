@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.RegularExpressions;
 using OrleansPim.Client;
+using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Faults;
@@ -129,6 +130,73 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         Assert.DoesNotContain("/add/", done.Html, StringComparison.Ordinal);
         Assert.True(await RedeemAsync(customer, mail.TextBody!) is { IsByStaff: false, OwnsAccount: true });
         Assert.DoesNotContain(customer.Id, await ListPasswordsAsync("sender"), StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Customer_whose_address_a_thief_replaced_owns_the_secured_account_again(bool isDeleted)
+    {
+        var customer = await desk.NewCustomerAsync(isDeleted ? "robbed-and-deleted" : "robbed", "Nora Robbed");
+        await customer.Subscriber.SetProfileAsync(NewRequest(), new DeviceId("phone"), new() { Name = "Eve", Email = "eve@example.org" }, Stop);
+        if (isDeleted)
+            await customer.Subscriber.DeleteAccountAsync(Stop);
+        using var browser = await desk.SignInAsync();
+
+        var secured = await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign everybody out", Why);
+        if (isDeleted)
+            await customer.Subscriber.ReturnAccountAsync(Stop);
+        var review = await browser.GetAsync($"{customer.Page}/security");
+        await browser.PostAsync($"{customer.Page}/links/account/mail", ("request", "1"), ("reason", "Stolen"));
+
+        Assert.StartsWith("Account secured", secured.Notice, StringComparison.Ordinal);
+        Assert.False(await customer.IsLetInAsync());
+        Assert.Contains("Name changed from Nora Robbed to Eve", review.Text, StringComparison.Ordinal);
+        Assert.Contains($"changed from {customer.Id}@example.org to eve@example.org", review.Text, StringComparison.Ordinal);
+        Assert.True(await RedeemAsync(customer, (await desk.ReadMailAsync($"{customer.Id}@example.org")).TextBody!) is { OwnsAccount: true });
+    }
+
+    [Fact]
+    public async Task Link_owns_an_account_without_an_owner_once_a_second_person_has_approved_it()
+    {
+        var customer = await desk.NewCustomerAsync("ownerless");
+        var stolen = await customer.Subscriber.Access.MakeLinkAsync(new LinkRequest(LinkPurpose.Account, new DeviceId("phone")), Stop);
+        await customer.Subscriber.Access.RedeemAsync(stolen.Link!.Secret, NewRequest(), Stop);
+        using var browser = await desk.SignInAsync();
+        Assert.Equal(409, (await browser.PostAsync($"{customer.Page}/links/ownership", ("request", "1"), ("reason", "Stolen"))).Status);
+        await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign everybody out", Why);
+
+        var waiting = await browser.PressAsync(await browser.GetAsync($"{customer.Page}/security"), "Request an ownership link", Why);
+        Assert.Equal((412, 0), (waiting.Status, (await customer.Subscriber.Access.GetAsync(Stop)).Links.Count));
+        await desk.Get<ApprovalStore>().ApproveAsync(Approval().Match(waiting.Text).Groups[1].Value, "olga", Stop);
+        var shown = await browser.PressAsync(waiting, "Retry the action");
+
+        Assert.True(await RedeemAsync(customer, shown.Notice) is { OwnsAccount: true });
+        Assert.Contains("Sign out Account password", (await browser.GetAsync(customer.Page)).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Support_blocks_single_sign_on_and_decides_which_identity_is_the_customers()
+    {
+        var customer = await desk.NewCustomerAsync("swapped");
+        using var browser = await desk.SignInAsync();
+        Assert.Null(await SignInAsync("first"));
+
+        await browser.PressAsync(await browser.GetAsync(customer.Page), "Also block", Why);
+        Assert.Equal(ProviderRefusal.OtherIdentity, await SignInAsync("second"));
+        await ReviewAsync("Allow single sign-on");
+        Assert.Equal((ProviderRefusal.OtherIdentity, null), (await SignInAsync("first"), await SignInAsync("second")));
+        await ReviewAsync("That was the customer");
+        await ReviewAsync("Not the customer");
+
+        Assert.Equal((ProviderRefusal.OtherIdentity, null), (await SignInAsync("second"), await SignInAsync("first")));
+
+        async Task ReviewAsync(string button) =>
+            Assert.Equal(200, (await browser.PressAsync(await browser.GetAsync($"{customer.Page}/security"), button, Why)).Status);
+
+        async Task<ProviderRefusal?> SignInAsync(string subject)
+        {
+            var now = desk.Get<TimeProvider>().GetUtcNow();
+            return (await customer.Subscriber.Access.SignInByProviderAsync(new ProviderSignIn("https://login.example", subject, now, now), Stop)).Refusal;
+        }
     }
 
     [Fact]

@@ -170,7 +170,7 @@ public sealed class DeskPagesTests(DeskNode desk) : IClassFixture<DeskNode>
     }
 
     [Fact]
-    public async Task Held_customer_is_said_to_be_held_on_every_page_and_nothing_is_ordered()
+    public async Task Held_customer_is_said_to_be_held_on_every_page_and_can_only_be_secured()
     {
         await using var own = new DeskNode();
         await own.InitializeAsync();
@@ -184,6 +184,9 @@ public sealed class DeskPagesTests(DeskNode desk) : IClassFixture<DeskNode>
 
         Assert.All(pages, page => Assert.Equal((503, true), (page.Status, page.Text.StartsWith("This account is on hold The data of held is protected", StringComparison.Ordinal))));
         Assert.Empty(await own.ReadTrailAsync(customer.Id));
+
+        var secured = await browser.PressAsync(pages[0], "Sign everybody out", ("reason", "Stolen"));
+        Assert.Equal((202, true), (secured.Status, secured.Text.StartsWith("Account secured", StringComparison.Ordinal)));
     }
 
     private static async Task LoseHeadAsync(DeskNode own, string id)

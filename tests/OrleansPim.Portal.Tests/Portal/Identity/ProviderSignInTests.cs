@@ -108,6 +108,20 @@ public sealed class ProviderSignInTests
     }
 
     [Fact]
+    public async Task Thief_who_signed_in_first_is_refused_after_staff_secure_the_account_and_the_customer_gets_in()
+    {
+        var (login, phone) = await _host.NewPersonAsync();
+        using ProviderUser thief = NewUser($"{login}~2"), customer = NewUser(login);
+        Assert.Equal(200, (await thief.SignInAsync()).Status);
+
+        await _host.Gateway.Client.Operator.Subscriber(phone.Subscriber).Access.SecureAsync(new RequestId(Guid.NewGuid()), DeviceId.Administration, Stop);
+        await ProviderHost.NextSecondAsync();
+
+        Assert.Equal(403, (await thief.SignInAsync()).Status);
+        Assert.Equal(200, (await customer.SignInAsync()).Status);
+    }
+
+    [Fact]
     public async Task Revocation_of_the_browsers_keeps_the_account_closed_to_another_identity()
     {
         var (login, phone) = await _host.NewPersonAsync();
