@@ -17,7 +17,7 @@ internal static class HostileFiles
         yield return File("a table of dates that are none", 200, "Name;Birthday\n" + Repeat("A;1/1/1/1/1/1\n", 2_000));
         yield return File("a card of 100,000 lines that belong to none", 200, CardStart + "NOTE:a\r\n" + Repeat("b\r\n", 100_000) + "END:VCARD\r\n");
         yield return File("a card of 1,000,000 control characters", 200, CardStart + "NOTE:" + Repeat("\v", 200_000) + Repeat("\u0001", 800_000) + "\r\nEND:VCARD\r\n");
-        yield return File("letters of every character set", 200, [.. Encoding.UTF8.GetBytes(CardStart + "NOTE:"), .. Enumerable.Range(0, 500_000).Select(unit => (byte)(0x80 + (unit % 0x80))), .. "\r\nEND:VCARD\r\n"u8]);
+        yield return File("letters of every character set", 400, [.. Encoding.UTF8.GetBytes(CardStart + "NOTE:"), .. Enumerable.Range(0, 500_000).Select(unit => (byte)(0x80 + (unit % 0x80))), .. "\r\nEND:VCARD\r\n"u8]);
         yield return File("2,000 events of one UID", 200,
             EventStart + string.Concat(Enumerable.Range(0, 2_000).Select(day => $"BEGIN:VEVENT\r\nUID:a\r\nCREATED:20260101T000000Z\r\nSEQUENCE:{day}\r\nDTSTART:20260101T000000\r\nEND:VEVENT\r\n")) + "END:VCALENDAR\r\n");
         yield return File("a calendar that never ends its events", 400, EventStart + Repeat("BEGIN:VEVENT\r\n", 100_000));

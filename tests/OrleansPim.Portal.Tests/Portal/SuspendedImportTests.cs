@@ -19,7 +19,7 @@ public sealed class SuspendedImportTests(AccountHost host) : IClassFixture<Accou
 
         var answer = await phone.SendAsync(
             "POST",
-            $"/api/v1/subscribers/{phone.Segment}/import?kind=addressBook&collection=contacts",
+            $"/api/v1/subscribers/{phone.Segment}/import",
             Samples.Card("a") + Samples.Card("b"),
             ("Content-Type", "text/vcard"));
 
