@@ -48,6 +48,19 @@ internal static class StrictText
         return reader.ReadToEnd().TrimStart('\uFEFF');
     }
 
+    /// <summary>Refuses text that contradicts the legacy encoding in its sender's header. Such an encoding accepts almost any bytes.</summary>
+    /// <param name="unfolded">The text, without folds within a character.</param>
+    /// <param name="declared">The encoding in which it will be read.</param>
+    /// <exception cref="DecoderFallbackException">It is UTF-8 under the name of a single-byte encoding, or decodes to C1 control characters.</exception>
+    public static void CheckDeclared(ReadOnlySpan<byte> unfolded, Encoding declared)
+    {
+        if (declared is UTF8Encoding || IsWide(declared) || Ascii.IsValid(unfolded))
+            return;
+        var isUtf8 = declared.IsSingleByte && System.Text.Unicode.Utf8.IsValid(unfolded);
+        if (isUtf8 || declared.GetString(unfolded).AsSpan().ContainsAnyInRange('\u0080', '\u009F'))
+            throw new DecoderFallbackException($"The text is not {declared.WebName}.");
+    }
+
     /// <summary>Decodes bytes that are only shown. Invalid ones become U+FFFD.</summary>
     public static string Show(ReadOnlySpan<byte> bytes, Encoding? named)
     {

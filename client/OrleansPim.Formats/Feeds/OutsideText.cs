@@ -21,7 +21,9 @@ internal static partial class OutsideText
         await using (text.ConfigureAwait(false))
             await text.Bytes.CopyToAsync(whole, cancellationToken).ConfigureAwait(false);
         var bytes = whole.ToArray();
-        return SavedText.ToUtf8(bytes[FindStart(bytes)..], text.Encoding);
+        var calendar = bytes[FindStart(bytes)..];
+        StrictText.CheckDeclared(FoldedCharacters.Mend(calendar), text.Encoding);
+        return SavedText.ToUtf8(calendar, text.Encoding);
     }
 
     // Skips blanks, byte order marks, comments and PHP warnings before the calendar. HTML or parts of another calendar are not skipped.

@@ -39,12 +39,20 @@ internal sealed class CalendarFiles
         return decoded.ToArray();
     }
 
+    // A file in another encoding becomes an empty one. That cannot be parsed, so the subscriber gets a notice.
     private static string ReadText(byte[] bytes, string? charset)
     {
-        var marked = StrictText.FindMarked(bytes);
-        using var text = new TextPart("calendar") { Content = new MimeContent(new MemoryStream(marked is UnicodeEncoding ? bytes : Unfold(bytes))) };
-        text.ContentType.Charset = marked?.WebName ?? charset;
-        return text.Text;
+        var encoding = StrictText.Choose(bytes, StrictText.Find(charset));
+        var unfolded = StrictText.IsWide(encoding) ? bytes : Unfold(bytes);
+        try
+        {
+            StrictText.CheckDeclared(unfolded, encoding);
+            return StrictText.Read(unfolded, encoding);
+        }
+        catch (DecoderFallbackException)
+        {
+            return string.Empty;
+        }
     }
 
     // A line fold may split a character, so the bytes are unfolded before they are decoded.

@@ -23,7 +23,7 @@ public sealed class ForwardedMailTests
         ["only the calendar"] = $"Content-Type: text/calendar\n\n{Calendar}",
         ["file"] = With(File("application/octet-stream; name=Invite.ICS", Ics)),
         ["file with a BOM and the wrong charset"] = With(File("text/calendar; charset=iso-8859-1", [0xEF, 0xBB, 0xBF, .. Ics])),
-        ["file in Latin-1"] = With(File("text/calendar", Encoding.Latin1.GetBytes(Calendar))),
+        ["file in Latin-1"] = With(File("text/calendar; charset=iso-8859-1", Encoding.Latin1.GetBytes(Calendar))),
         ["file in UTF-16"] = With(File("text/calendar", [0xFF, 0xFE, .. Encoding.Unicode.GetBytes(Calendar)])),
         ["fold within a character"] = With(File("text/calendar", [.. Ics.SelectMany(unit => unit == 0xC3 ? [unit, 13, 10, 32] : new[] { unit })])),
         ["attached mail"] = With(Attached(Original)),
@@ -128,9 +128,15 @@ public sealed class ForwardedMailTests
         Assert.Contains("304298959", ForwardedMailHandler.Read(MailboxMail.Of(code))!.Text, StringComparison.Ordinal);
     }
 
-    [Theory, InlineData("windows-1252", "€"), InlineData("windows-1251", "Ђ"), InlineData("unknown", "\u0080")]
+    [Theory, InlineData("windows-1252", "€"), InlineData("windows-1251", "Ђ")]
     public void Code_page_of_a_file_is_used(string charset, string text) =>
         Assert.Equal($"a{text}a", Unfold(Read(File($"text/calendar; charset={charset}", [0x61, 0x80, 0x61])).Calendars[0]));
+
+    [Theory]
+    [InlineData("", "80"), InlineData("; charset=unknown", "80"), InlineData("; charset=utf-8", "FC"), InlineData("; charset=us-ascii", "C3BC")]
+    [InlineData("; charset=iso-8859-1", "80"), InlineData("; charset=iso-8859-1", "C3BC"), InlineData("; charset=windows-1252", "C30D0A20BC")]
+    public void File_in_another_encoding_is_passed_on_as_unreadable(string label, string letter) =>
+        Assert.Empty(Assert.Single(Read(File($"text/calendar{label}", Convert.FromHexString($"61{letter}61"))).Calendars));
 
     [Fact]
     public void Link_behind_a_button_is_shown() => Assert.Equal(
