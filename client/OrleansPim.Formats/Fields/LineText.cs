@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Unicode;
 using OrleansPim.Formats.Charsets;
 
 namespace OrleansPim.Formats.Fields;
@@ -58,9 +59,12 @@ internal static class LineText
     {
         if (!"QUOTED-PRINTABLE".Equals(line.Parameter("ENCODING"), StringComparison.OrdinalIgnoreCase))
             return line.Value;
-        var text = StrictText.Show(LegacyText.Unquote(line.Bytes.ToArray()), StrictText.Find(line.Parameter("CHARSET")));
+        var bytes = LegacyText.Unquote(line.Bytes.ToArray());
+        var encoding = StrictText.Find(line.Parameter("CHARSET"));
 
-        // A value in an unnamed encoding keeps its escapes, so that an edit of it loses no letter.
-        return text.Contains('\uFFFD', StringComparison.Ordinal) ? line.Value : text;
+        // A stored item must display, and nobody can be asked. Windows-1252 is Latin-1 with punctuation in place of its control characters.
+        if (encoding is null && !Utf8.IsValid(bytes))
+            encoding = StrictText.Find("windows-1252");
+        return StrictText.Show(bytes, encoding);
     }
 }

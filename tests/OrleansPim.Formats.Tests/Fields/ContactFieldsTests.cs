@@ -18,9 +18,11 @@ public sealed class ContactFieldsTests
         Assert.Equal([new ContactDetail("X-RINGTONE", "Bells")], contact.Others);
     }
 
-    [Theory, InlineData(";CHARSET=Windows-1252", "Nötter"), InlineData("", "N=F6tter")]
-    public void Stored_value_in_an_old_encoding_loses_no_letter(string charset, string shown) =>
-        Assert.Equal(shown, Read("FN:Ann", $"NOTE;ENCODING=QUOTED-PRINTABLE{charset}:N=F6tter").Note);
+    [Theory]
+    [InlineData(";CHARSET=Windows-1252", "N=F6tter", "Nötter"), InlineData("", "N=F6tter =80", "Nötter €"), InlineData("", "N=C3=B6tter", "Nötter")]
+    [InlineData(";CHARSET=UTF-8", "N=C3=B6tter =FF", "Nötter \uFFFD")]
+    public void Stored_value_in_an_old_encoding_is_shown_without_escapes(string charset, string value, string shown) =>
+        Assert.Equal(shown, Read("FN:Ann", $"NOTE;ENCODING=QUOTED-PRINTABLE{charset}:{value}").Note);
 
     [Theory]
     [InlineData("BDAY:1985-12-27", 1985)]
