@@ -79,7 +79,7 @@ internal sealed class ForeignImport(
     /// <exception cref="HttpRefusal">It holds no contacts, is too long, or is not in the expected encoding.</exception>
     public Task<bool> TryImportTableAsync(string path, Stream file) => DecodeAsync(path, file, async text =>
     {
-        if (await reader.FindTableAsync(text) is not { } table)
+        if (await reader.FindTableAsync(text, isInArchive: path != WholeBody) is not { } table)
             return false;
         await ImportAsync(path, CollectionKind.AddressBook, null, ForeignReader.ReadTable(table).ToAsyncEnumerable());
         if (table.FindShortened() is { } number)

@@ -94,8 +94,10 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMe
             throw CutOffFile.Refusal(rest);
     }
 
+    /// <param name="file">The text.</param>
+    /// <param name="isInArchive">Whether it may be unrelated to the import. A file that came alone is meant, even if its headings cannot be read yet.</param>
     /// <returns><see langword="null"/> if the text is not a table of contacts.</returns>
-    public async Task<ContactTable?> FindTableAsync(SavedText file)
+    public async Task<ContactTable?> FindTableAsync(SavedText file, bool isInArchive)
     {
         var bytes = await ReadAllAsync(file.Bytes, all => ContactTable.CostOf(all.Length));
         try
@@ -105,6 +107,11 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMe
         catch (DecoderFallbackException) when (bytes.AsSpan().Contains((byte)0))
         {
             // No choice of an encoding makes a table of a picture.
+            return null;
+        }
+        catch (DecoderFallbackException) when (isInArchive && ContactTable.Find(StrictText.Show(bytes, file.Encoding)) is null)
+        {
+            // An encoding that is chosen for an unrelated table would garble the files beside it.
             return null;
         }
     }
@@ -128,7 +135,7 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, ImportMe
         {
             await using var text = await OpenAsync(bytes);
             var contacts = ForeignImport.KindOf(file.Path) is not null ? ReadCardsAsync(text, null)
-                : (await FindTableAsync(text) is { } table ? ReadTable(table) : []).ToAsyncEnumerable();
+                : (await FindTableAsync(text, isInArchive: true) is { } table ? ReadTable(table) : []).ToAsyncEnumerable();
             await foreach (var contact in contacts)
             {
                 memory.ReserveItem(contact.Source);

@@ -137,10 +137,14 @@ public sealed class ForeignArchiveTests(GatewayHost host)
     {
         var phone = await host.NewPhoneAsync();
 
-        var answer = await phone.ImportAsync(Imports.Archive(("Contacts.csv", "Name,Phone\nAnn,1\n"), ("iCloud Photos/Photo Details.csv", "imgName,fileChecksum,favorite\na.jpg,1,no\n")));
+        var budget = Encoding.Latin1.GetBytes("Posten;Betrag\nMüll;12\n");
+        var answer = await phone.ImportAsync(Imports.Pack(
+            ("Contacts.csv", "Name,Phone\nJörg,1\n"), ("budget.csv", budget),
+            ("iCloud Photos/Photo Details.csv", "imgName,fileChecksum,favorite\na.jpg,1,no\n")));
 
         Assert.Equal((1, 0, 0), answer.Tally());
-        Assert.Equal(1, (int)answer["skipped"]!);
+        Assert.Equal(2, (int)answer["skipped"]!);
+        Assert.Contains("FN:Jörg", Assert.Single(await phone.BodiesAsync()), StringComparison.Ordinal);
     }
 
     private static byte[] Repack(byte[] export)
