@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Reflection;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.OpenApi;
+using OrleansPim.Client.Checks;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway.Requests;
 
@@ -25,11 +26,18 @@ internal sealed class KnownParameters
             if (!_known.TryGetValue(name, out var parameter))
             {
                 var known = _known.Count == 0 ? "no parameters" : string.Join(", ", _known.Keys.Order(StringComparer.Ordinal));
-                throw HttpRefusal.BadRequest($"Unknown parameter {ItemTitle.Shorten(name)}. This operation takes {known}.");
+                throw Refuse($"Unknown parameter {ItemTitle.Shorten(name)}. This operation takes {known}.");
             }
 
             if (values.Count > 1 && parameter is not ListParameterAttribute)
-                throw HttpRefusal.BadRequest($"The {name} parameter must not be repeated.");
+                throw Refuse($"The {name} parameter must not be repeated.");
         }
+    }
+
+    // The previous release ignores such parameters on some routes. So a rollout skips this request, and still compares the route's others.
+    private static HttpRefusal Refuse(string reason)
+    {
+        RequestTrial.Exclude();
+        return HttpRefusal.BadRequest(reason);
     }
 }

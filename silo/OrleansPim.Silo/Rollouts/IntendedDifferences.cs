@@ -21,14 +21,6 @@ internal static class IntendedDifferences
         "POST /agenda/new", "POST /agenda/{collection}/{item}/edit", "POST /agenda/{collection}/{item}/delete",
         "POST /tasks/{collection}/{item}", "POST /tasks/{collection}/{item}/tick",
 
-        // An unknown or repeated parameter is refused. The other routes that ignored one have further reasons in this list.
-        "GET /api/v1/subscribers/{id}/collections", "GET /api/v1/subscribers/{id}/items", "GET /api/v1/subscribers/{id}/content",
-        "GET /api/v1/subscribers/{id}/events", "GET /api/v1/subscribers/{id}/export", "GET /api/v1/subscribers/{id}/account",
-        "GET /api/v1/subscribers/{id}/orders", "GET /api/v1/subscribers/{id}/history", "GET /api/v1/subscribers/{id}/history/changes",
-        "GET /api/v1/subscribers/{id}/shares", "POST /api/v1/subscribers/{id}/changes", "PUT /api/v1/subscribers/{id}/content",
-        "DELETE /api/v1/subscribers/{id}/account", "HEAD /api/v1/subscribers/{id}/content", "HEAD /api/v1/subscribers/{id}/export",
-        "PUT /api/v1/subscribers/{id}/shares/given", "DELETE /api/v1/subscribers/{id}/shares/given", "POST /api/v1/subscribers/{id}/shares/received/{share}",
-
         // No encoding is guessed: a preview asks for it, and an external calendar in another one is refused.
         "GET /import/preview", "GET /feeds", "POST /feeds/add", "POST /feeds/read",
 

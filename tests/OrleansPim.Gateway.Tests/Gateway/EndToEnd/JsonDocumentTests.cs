@@ -1,7 +1,9 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Client.Checks;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway.JsonApi;
 using OrleansPim.TestKit.Phones;
@@ -95,6 +97,20 @@ public sealed class JsonDocumentTests(GatewayHost host)
         var phone = await host.NewPhoneAsync();
 
         Assert.Equal(status, (await phone.GetAsync(phone.Api($"{path}?kind=calendar&collection=calendar&{query}"))).Code);
+    }
+
+    [Theory, InlineData("?limit=1", false), InlineData("?colour=red", true), InlineData("?limit=1&limit=2", true)]
+    public void Rollout_skips_only_a_request_with_a_refused_parameter(string query, bool isSkipped)
+    {
+        var known = Routes.Single(route => NameOf(route.Endpoint) == "getItems").Endpoint.Metadata.GetRequiredMetadata<KnownParameters>();
+        var http = new DefaultHttpContext { Request = { QueryString = new QueryString(query) } };
+        var trial = new RequestTrial(DateTimeOffset.UnixEpoch, new RequestId(Guid.NewGuid()), () => { });
+
+        RequestTrial.Current = trial;
+        var refusal = Record.Exception(() => known.Check(http.Request.Query));
+        RequestTrial.Current = null;
+
+        Assert.Equal((isSkipped, isSkipped), (refusal is not null, trial.Stopped is { Change: null }));
     }
 
     private static string NameOf(RouteEndpoint endpoint) => endpoint.Metadata.GetRequiredMetadata<IEndpointNameMetadata>().EndpointName;
