@@ -1,9 +1,9 @@
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Accounts;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Desk.Frame;
 using OrleansPim.Silo.Security.Actions;
-using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers.Accounts;
 
 namespace OrleansPim.Silo.Desk.Orders;
@@ -49,21 +49,17 @@ internal static class ReturnOrder
             });
         }
 
-        visit.Get<AccountControl>().RequireSecuring();
+        if (!visit.Get<RegionSet>().Allows(Features.CompleteSecuring))
+            return press.Refuse(Trouble.Conflict("return-upgrade"));
         return new Plan(() => ReturnSecuredAsync(press));
     }
 
-    // A return admits the former devices. The suspension keeps them out until they are signed out, also if a step fails.
+    // Securing comes first, so that the return admits no former device. After a failure the account is still deleted, and both steps can be repeated.
     private static async Task<IResult> ReturnSecuredAsync(Press press)
     {
-        var (visit, control, id) = (press.Visit, press.Visit.Get<AccountControl>(), press.Customer.Info.Id);
-        var wasSuspended = (await control.ReadAsync(id, visit.Stop)).Suspension is not null;
-        if (!wasSuspended)
-            await control.SuspendAsync(id, Caller.Of(visit.Http), visit.Stop);
+        var visit = press.Visit;
+        await visit.Get<AccountControl>().SecureAsync(press.Customer.Info.Id, requestId: null, visit.Stop);
         await visit.Subscriber.ReturnAccountAsync(visit.Stop);
-        await control.SecureAsync(id, press.Id, visit.Stop);
-        if (!wasSuspended)
-            await control.ResumeAsync(id, isByProgram: false, visit.Stop);
         return press.Tell(new Done(press.Words["desk.return.done"], press.Words["desk.secured.text"]));
     }
 }

@@ -68,14 +68,6 @@ internal sealed class AccountControl(
         await client.Operator.Subscriber(id).Access.SecureAsync(requestId ?? _requestIds.Next(), DeviceId.Administration, cancellationToken);
     }
 
-    /// <summary>Refuses work that ends with securing an account, while version 0.6.0 may still serve.</summary>
-    /// <exception cref="InvalidException">The upgrade is not finalized.</exception>
-    public void RequireSecuring()
-    {
-        if (!regions.Allows(Features.SecuredAccounts))
-            throw new InvalidException(InvalidReason.UpgradeNotFinalized, "Securing an account needs a finalized upgrade. Run: pim upgrade finalize");
-    }
-
     /// <summary>Whether a new plan lowers a limit. Any lower limit may stop the account's uploads, now or soon.</summary>
     public bool IsDowngrade(AccountPlan? from, AccountPlan to)
     {

@@ -364,12 +364,15 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         async Task<string> CheckAsync() => (await CommandLine.RunAsync(desk.Node, "subscriber", "check-numbers")).Output;
     }
 
-    [Theory, InlineData("robbed", "Restore and secure", false), InlineData("regretful", "Restore with its passwords", true)]
-    public async Task Deleted_account_is_found_and_returned(string id, string button, bool isLetIn)
+    [Theory, InlineData("plundered", "Restore and secure", false, false), InlineData("regretful", "Restore with its passwords", true, false)]
+    [InlineData("interrupted", "Restore and secure", false, true)]
+    public async Task Deleted_account_is_found_and_returned(string id, string button, bool isLetIn, bool isRetry)
     {
         var customer = await desk.NewCustomerAsync(id, $"Ylva {id}sson");
         await customer.AddContactsAsync(2);
         await customer.Subscriber.DeleteAccountAsync(Stop);
+        if (isRetry)
+            await customer.Subscriber.Access.SecureAsync(NewRequest(), DeviceId.Administration, Stop);
         using var browser = await desk.SignInAsync();
 
         var page = await browser.GetAsync($"/desk?q={id}sson");
