@@ -22,6 +22,7 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
 {
     private const string AddsList = "add the subscribers of the list ";
     private const string ShowsLink = "show a link for ";
+    private const string ShowsOwnership = "show a link that gives the ownership of the account";
     private const string MailsLink = "mail a link for ";
     private const string ReissuesLink = "make a new link for the account";
     private const string ChangesProfile = "change the profile";
@@ -59,7 +60,7 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
                 found.AddRange(
                     from device in subscriber.Devices
                     let isFirst = device.CreatedAt == subscriber.CreatedAt
-                    let isOfLink = isSetUp && !device.ByStaff
+                    let isOfLink = (isSetUp || MayHaveOwned(about, subscriber.Devices, device, name)) && !device.ByStaff
                     where isOfLink || FindMaker(about, device, isFirst) == name || MayHaveRedirected(about, device, name)
                     orderby isOfLink && IsAccountPassword(device)
                     select new KnownPassword(about.Key, device.Device, device.CreatedAt, device.LastUsedAt, isFirst || isOfLink));
@@ -74,7 +75,7 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
 
         var lists = orders.Where(order => order.By == name && order.What.StartsWith(AddsList, StringComparison.Ordinal)).Select(order => order.What[AddsList.Length..]);
         var links = orders.Where(order => order.By == name
-            && (order.What.StartsWith(ReissuesLink, StringComparison.Ordinal) || order.What.StartsWith(ShowsLink, StringComparison.Ordinal)));
+            && Array.Exists([ReissuesLink, ShowsLink, ShowsOwnership], words => order.What.StartsWith(words, StringComparison.Ordinal)));
         return new KnownPasswords(name, found, unknown) { Lists = [.. lists.Distinct()], LinksSince = links.Min(order => (DateTimeOffset?)order.At) };
     }
 
@@ -102,6 +103,12 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
         devices.Any(IsAccountPassword) && orders.Any(order => order.By == name && order.What.StartsWith(ReissuesLink, StringComparison.Ordinal)
             && devices.All(device => device.CreatedAt != accountCreatedAt && device.CreatedAt > order.At - Nearness));
 
+    // An ownership link gives the account password too. Its holder can renew it, so every later device may derive from the link.
+    private static bool MayHaveOwned(IEnumerable<Making> orders, IReadOnlyList<DeviceFigures> devices, DeviceFigures device, string name) =>
+        orders.Where(order => order.By == name && order.What == ShowsOwnership)
+            .Select(order => order.At - Nearness)
+            .Any(since => device.CreatedAt > since && devices.Any(own => IsAccountPassword(own) && own.CreatedAt > since));
+
     private static bool IsAccountPassword(DeviceFigures device) => !device.ByStaff && device.Device.StartsWith("account", StringComparison.Ordinal);
 
     // A mailed link's password counts as operator-made only if an operator entered the e-mail address. The audit log does not say which profile
@@ -114,7 +121,7 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
     private static ValueTask<List<OrderFigures>> ReadOrdersAsync(AdministrationClient client, CancellationToken cancellationToken) => client.Trust
         .ListAllOrdersAsync(cancellationToken)
         .Where(order => Array.Exists(
-            [AddsSubscriber, AddsDevice, ShowsLink, MailsLink, ReissuesLink, ChangesProfile],
+            [AddsSubscriber, AddsDevice, ShowsLink, ShowsOwnership, MailsLink, ReissuesLink, ChangesProfile],
             words => order.What.StartsWith(words, StringComparison.Ordinal)))
         .ToListAsync(cancellationToken);
 

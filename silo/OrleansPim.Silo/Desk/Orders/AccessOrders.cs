@@ -125,7 +125,7 @@ internal static class AccessOrders
             IsSeenByStaff = !isApproved && (to is null || press.Customer.Info is { IsEmailByStaff: true } or { SignIn.IsEmailUnverified: true }),
             Email = to,
         };
-        if (request.IsSeenByStaff)
+        if (request.IsSeenByStaff || isApproved)
             request = request with { SeenBy = Caller.Of(visit.Http).Name };
         var result = await visit.Subscriber.Access.MakeLinkAsync(request, visit.Stop);
         if (result.Link is not { } link)

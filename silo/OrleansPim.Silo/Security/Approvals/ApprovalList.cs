@@ -25,13 +25,22 @@ internal sealed record ApprovalList(IReadOnlyList<ApprovalRequest> Requests)
     /// <summary>The requests that have not expired.</summary>
     public IReadOnlyList<ApprovalRequest> At(DateTimeOffset now) => [.. Requests.Where(one => now < one.EndsAt)];
 
+    /// <summary>Finds the unexpired request of the same operator for the same action and subscribers.</summary>
+    public ApprovalRequest? Find(ApprovalRequest request) =>
+        At(request.At).FirstOrDefault(one => one.IsFor(request.By, request.What, request.Whom, request.List?.Digest));
+
+    /// <summary>Removes the approval that covers a request.</summary>
+    /// <returns>The new list; <see langword="null"/> if there is no such approval.</returns>
+    public ApprovalList? Use(ApprovalRequest request) =>
+        Find(request) is { ApprovedBy: not null } approved ? new ApprovalList([.. At(request.At).Where(one => one != approved)]) : null;
+
     /// <summary>Adds a request, unless an identical one exists.</summary>
     /// <exception cref="InvalidException">There are too many requests.</exception>
     public ApprovalList Ask(ApprovalRequest request)
     {
-        var current = At(request.At);
-        if (current.Any(one => one.IsFor(request.By, request.What, request.Whom, request.List?.Digest)))
+        if (Find(request) is not null)
             return this;
+        var current = At(request.At);
         if (current.Count(one => one.By == request.By) >= MaximumCountOfOne)
             throw new InvalidException(InvalidReason.Limit,
                 $"{MaximumCountOfOne} admin actions of {request.By} are already waiting for approval. One action can cover a list of subscribers.");

@@ -28,9 +28,16 @@ internal sealed class ApprovalStore(DocumentPool documents, OperatorStore operat
         (await operators.GetAsync(cancellationToken)).HasApprover(order.By, time.GetUtcNow()) ? await FindAsync(order, whom, list, cancellationToken) : null;
 
     /// <summary>The same for an action that only an owner may ever do alone. Anybody else waits even if no owner is named yet.</summary>
+    /// <remarks>An approval allows the action once.</remarks>
     /// <inheritdoc cref="AskAsync"/>
-    public Task<ApprovalRequest?> AskSecondPersonAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
-        order.Role == OperatorRole.Owner ? AskForMoreAsync(order, whom, list, cancellationToken) : FindAsync(order, whom, list, cancellationToken);
+    public async Task<ApprovalRequest?> AskSecondPersonAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken)
+    {
+        if (order.Role == OperatorRole.Owner && !(await operators.GetAsync(cancellationToken)).HasApprover(order.By, time.GetUtcNow()))
+            return null;
+        var request = NewRequest(order, whom, list);
+        var all = await _document.ChangeAsync(before => before.Use(request) ?? before.Ask(request), cancellationToken);
+        return all!.Find(request);
+    }
 
     /// <summary>Whether an action may run now. For read-only processes, which cannot store a request.</summary>
     /// <inheritdoc cref="AskAsync"/>
@@ -54,11 +61,16 @@ internal sealed class ApprovalStore(DocumentPool documents, OperatorStore operat
 
     private async Task<ApprovalRequest?> FindAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken)
     {
+        var request = NewRequest(order, whom, list);
+        var all = await _document.ChangeAsync(before => before.Ask(request), cancellationToken);
+        var asked = all!.Find(request)!;
+        return asked.ApprovedBy is null ? asked : null;
+    }
+
+    private ApprovalRequest NewRequest(AuditRecord order, string? whom, ApprovedList? list)
+    {
         var now = time.GetUtcNow();
         var id = Convert.ToHexStringLower(ids.NextId().ToByteArray().AsSpan(0, 4));
-        var request = new ApprovalRequest(id, order.By, order.What, whom, order.Why, now, now + ApprovalList.Wait) { List = list };
-        var all = await _document.ChangeAsync(before => before.Ask(request), cancellationToken);
-        var asked = all!.At(now).First(one => one.IsFor(order.By, order.What, whom, list?.Digest));
-        return asked.ApprovedBy is null ? asked : null;
+        return new ApprovalRequest(id, order.By, order.What, whom, order.Why, now, now + ApprovalList.Wait) { List = list };
     }
 }

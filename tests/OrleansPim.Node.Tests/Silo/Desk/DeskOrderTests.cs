@@ -160,7 +160,7 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         var customer = await desk.NewCustomerAsync("ownerless");
         var stolen = await customer.Subscriber.Access.MakeLinkAsync(new LinkRequest(LinkPurpose.Account, new DeviceId("phone")), Stop);
         await customer.Subscriber.Access.RedeemAsync(stolen.Link!.Secret, NewRequest(), Stop);
-        using var browser = await desk.SignInAsync();
+        using var browser = await desk.SignInAsync(await desk.NewTokenAsync(name: "giver"));
         Assert.Equal(409, (await browser.PostAsync($"{customer.Page}/links/ownership", ("request", "1"), ("reason", "Stolen"))).Status);
         await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign everybody out", Why);
 
@@ -169,7 +169,10 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         await desk.Get<ApprovalStore>().ApproveAsync(Approval().Match(waiting.Text).Groups[1].Value, "olga", Stop);
         var shown = await browser.PressAsync(waiting, "Retry the action");
 
+        Assert.Equal(412, (await browser.PostAsync($"{customer.Page}/links/ownership", ("request", "2"), ("reason", "Stolen"))).Status);
+        Assert.Equal(0, await customer.Subscriber.Access.WithdrawStaffLinksAsync("colleague", null, Stop));
         Assert.True(await RedeemAsync(customer, shown.Notice) is { OwnsAccount: true });
+        Assert.Contains(customer.Id, await ListPasswordsAsync("giver"), StringComparison.Ordinal);
         Assert.Contains("Sign out Account password", (await browser.GetAsync(customer.Page)).Text, StringComparison.Ordinal);
     }
 
