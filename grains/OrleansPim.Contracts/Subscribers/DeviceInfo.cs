@@ -53,6 +53,10 @@ public sealed record DeviceInfo(
     [Id(226)]
     public DateTimeOffset? SessionsValidFrom { get; init; }
 
+    /// <summary>Gets a value indicating whether a reset by staff has ended the password. Its recovery codes and confirmed address still work.</summary>
+    [Id(227)]
+    public bool IsPasswordEnded { get; init; }
+
     /// <summary>
     /// Gets a value indicating whether the device may delete the account and set up ways to own it: recovery codes, the account password, and the address to
     /// which links are sent.

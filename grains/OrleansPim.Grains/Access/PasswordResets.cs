@@ -12,6 +12,8 @@ internal static class PasswordResets
     /// <summary>The label of the password from an account link that staff have seen. It may be followed by a number.</summary>
     public const string Label = "browser";
 
+    private const int SuffixLength = 8;
+
     /// <inheritdoc cref="RedemptionDecider.Decide"/>
     public static Decision<AddDeviceResult> Decide(SubscriberState state, string secret, AppPassword password, DateTimeOffset time, bool securesAll)
     {
@@ -38,10 +40,10 @@ internal static class PasswordResets
         && device.Id.StartsWith(Label, StringComparison.Ordinal);
 
     // The new password does not own the account, so a revocation would take the recovery codes and the confirmed address from the owner. The device therefore
-    // stays, with a hash that no password has. Its new stamp ends its sessions, browsers and links.
+    // stays. Its hash gets a suffix, so that no password matches it, and the former hash is not lost. Its new stamp ends its sessions, browsers and links.
     private static Mutation Invalidate(StoredDevice owner, StoredDevice added)
     {
-        var hash = ByteString.CopyFrom(HMACSHA256.HashData(owner.Hash.Span, added.Hash.Span));
-        return DeviceDecider.Return(new StoredDevice(owner) { Hash = hash });
+        byte[] hash = [.. owner.Hash.Span[..HMACSHA256.HashSizeInBytes], .. added.Hash.Span[..SuffixLength]];
+        return DeviceDecider.Return(new StoredDevice(owner) { Hash = ByteString.CopyFrom(hash) });
     }
 }

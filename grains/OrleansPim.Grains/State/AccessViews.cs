@@ -36,6 +36,10 @@ internal static class AccessViews
     public static DeviceInfo Describe(this SubscriberState state, StoredDevice device)
     {
         var info = device.ToInfo();
+
+        // A reset ends a password with a suffix to its hash.
+        if (device.Hash.Length > HMACSHA256.HashSizeInBytes)
+            info = info with { IsPasswordEnded = true };
         if (info.Kind == DeviceKind.First && state.Access().HasOwnPassword)
             info = info with { Kind = DeviceKind.Phone };
         return FindSessionEnd(state.Access(), info.Stamp) is { } end ? info with { SessionsValidFrom = end } : info;

@@ -28,7 +28,7 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
 
     public string Path => PathOf(Info.Id.Value);
 
-    public bool HasOwner => Access.Devices.Any(device => device.OwnsAccount);
+    public bool HasOwner => Access.Devices.Any(device => device is { OwnsAccount: true, IsPasswordEnded: false });
 
     /// <summary>Where the customer lives; <see langword="null"/> if the profile does not say.</summary>
     public DateTimeZone? Zone => Profile.TimeZone is { } id ? ZoneDatabase.Current.Zones.GetZoneOrNull(id) : null;

@@ -51,7 +51,7 @@ internal static class AccessOrders
     /// <remarks>An unconfirmed address of an account without an owner may be that of the thief against whom it was secured.</remarks>
     public static string? FindAddress(DeskVisit visit, Customer customer)
     {
-        var isSuspect = customer.Info.SignIn is { IsEmailUnverified: true } && !customer.HasOwner;
+        var isSuspect = customer.Info.SignIn is { IsEmailUnverified: true } && !customer.Access.Devices.Any(device => device.OwnsAccount);
         return visit.Get<MailQueue>().IsConfigured && FindPages(visit) is not null && !isSuspect ? customer.Profile.Email : null;
     }
 

@@ -75,6 +75,7 @@ public sealed class AccountOwnerTests
             Assert.Equal(!isFinalized, await world.Subscriber.OpensAsync(own.Password));
             Assert.Equal(!isFinalized, await world.Subscriber.OpensAsync(earlier.Password));
             Assert.Equal(!isFinalized, (await world.DeviceAsync(own.Device)).Stamp == stamp);
+            Assert.Equal(isFinalized, (await world.DeviceAsync(own.Device)).IsPasswordEnded);
             Assert.True(await world.Subscriber.OpensAsync(phone.Password));
             Assert.True(await world.Subscriber.OpensAsync(result.Credential!.Password));
             Assert.True((await world.DeviceAsync((await world.RedeemAsync(codes[0]))!.Device)).OwnsAccount);

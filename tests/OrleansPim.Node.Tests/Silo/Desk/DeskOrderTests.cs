@@ -177,6 +177,21 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
     }
 
     [Fact]
+    public async Task Account_whose_password_a_reset_has_ended_can_get_an_ownership_link()
+    {
+        var customer = await desk.NewCustomerAsync("locked-out");
+        var access = customer.Subscriber.Access;
+        var reset = new LinkRequest(LinkPurpose.Account, DeviceId.Administration) { IsSeenByStaff = true };
+        foreach (var request in new[] { new LinkRequest(LinkPurpose.Account, new DeviceId("phone")), reset })
+            await access.RedeemAsync((await access.MakeLinkAsync(request, Stop)).Link!.Secret, NewRequest(), Stop);
+        using var browser = await desk.SignInAsync();
+
+        var waiting = await browser.PressAsync(await browser.GetAsync($"{customer.Page}/security"), "Request an ownership link", Why);
+
+        Assert.Equal(412, waiting.Status);
+    }
+
+    [Fact]
     public async Task Support_blocks_single_sign_on_and_decides_which_identity_is_the_customers()
     {
         var customer = await desk.NewCustomerAsync("swapped");
