@@ -69,29 +69,47 @@ internal static class OperatorCommands
             async (client, parsed, cancellationToken) =>
             {
                 var person = parsed.GetRequiredValue(name);
-                await client.Trust.RevokeOperatorAsync(person, cancellationToken).ConfigureAwait(false);
+                var failure = await TryRevokeAsync(client, person, cancellationToken).ConfigureAwait(false);
                 try
                 {
                     var progress = context.NewProgress(client);
                     var known = await KnownPasswords.FindAsync(client, person, progress.ShowCheckedAsync, cancellationToken).ConfigureAwait(false);
-                    return new OperatorRevoked(person, known);
+                    return new OperatorRevoked(person, known, failure);
                 }
                 catch (AdministrationException)
                 {
-                    // The revocation has succeeded regardless. The lookup also fails for an owner who has just revoked their own token.
-                    return new OperatorRevoked(person, Passwords: null);
+                    // The revocation does not depend on it. The lookup also fails for an owner who has just revoked their own token.
+                    return new OperatorRevoked(person, Passwords: null, failure);
                 }
             },
             static (printer, revoked) =>
             {
-                printer.Line($"Revoked the access of {revoked.Name}.");
+                if (revoked.Failure is { } failure)
+                    printer.Hint($"INCOMPLETE: {failure}");
+                else
+                    printer.Line($"Revoked the access of {revoked.Name}.");
                 if (revoked.Passwords is { } passwords)
                     OperatorTables.PrintPasswords(printer, passwords);
                 else
                     printer.Hint($"Cannot determine right now which device passwords {revoked.Name} created. Check later: pim operator devices {revoked.Name}");
                 printer.Hint($"If {revoked.Name} could read the node token, rotate it: pim operator new-node-token");
-            });
+            },
+            static revoked => revoked.Failure is null ? ExitCode.Ok : ExitCode.Unavailable);
         return command;
+    }
+
+    // One account on hold makes the request fail after the token has ended. The remaining steps of an offboarding must be shown all the same.
+    private static async Task<string?> TryRevokeAsync(AdministrationClient client, string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await client.Trust.RevokeOperatorAsync(name, cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+        catch (AdministrationException exception) when (exception.Error == AdministrationError.Unavailable)
+        {
+            return exception.Message;
+        }
     }
 
     private static Command Devices(CommandContext context)
@@ -160,7 +178,7 @@ internal static class OperatorCommands
 
     private static Argument<string> Name() => new("name") { Description = "The operator's name." };
 
-    private sealed record OperatorRevoked(string Name, KnownPasswords? Passwords);
+    private sealed record OperatorRevoked(string Name, KnownPasswords? Passwords, string? Failure);
 
     private sealed record TokenRenewed(string File);
 }

@@ -106,25 +106,38 @@ internal static class OperatorEndpoints
         admin.RunAsync(new ActionKind($"revoke the token of {name}"), async () =>
         {
             // The token ends first, so that its holder makes no further link, and nothing delays the revocation.
-            if (!await operators.RevokeAsync(name, cancellationToken))
-                return TypedResults.Problem($"There is no operator named {name}.", statusCode: StatusCodes.Status404NotFound);
-            return await WithdrawLinksAsync(name, links, cancellationToken);
+            var isKnown = await operators.RevokeAsync(name, cancellationToken);
+
+            // Staff who sign in through SSO are not listed unless they are owners, but they have seen links too.
+            if (await WithdrawLinksAsync(name, links, cancellationToken) is { } cause)
+            {
+                var state = isKnown ? $"The access of {name} is revoked" : $"There is no operator named {name}";
+                return TypedResults.Problem(
+                    $"{state}, but one-time links that {name} has seen may still work. Repeat the command. {cause}",
+                    statusCode: StatusCodes.Status503ServiceUnavailable);
+            }
+
+            if (!isKnown)
+                return RefuseUnknown(name);
+            return Results.NoContent();
         });
 
-    private static async Task<IResult> WithdrawLinksAsync(string name, StaffLinks links, CancellationToken cancellationToken)
+    private static ProblemHttpResult RefuseUnknown(string name) => TypedResults.Problem(
+        $"There is no operator named {name}. Any unused links that were shown to this name have ended. "
+        + $"If the person signs in through SSO, remove the role at the identity provider, and run: pim operator devices {name}",
+        statusCode: StatusCodes.Status404NotFound);
+
+    // Returns why links may remain, or null.
+    private static async Task<string?> WithdrawLinksAsync(string name, StaffLinks links, CancellationToken cancellationToken)
     {
         try
         {
             var failed = await links.WithdrawSeenByAsync(name, cancellationToken);
-            return failed.Count == 0 ? TypedResults.NoContent() : Incomplete($"Accounts that cannot be changed now: {failed.Count}, such as {failed[0]}.");
+            return failed.Count == 0 ? null : $"Accounts that cannot be changed now: {failed.Count}, such as {failed[0]}.";
         }
         catch (ReplicationException exception)
         {
-            return Incomplete($"The audit log cannot be read: {exception.Message}");
+            return $"The audit log cannot be read: {exception.Message}";
         }
-
-        IResult Incomplete(string cause) => TypedResults.Problem(
-            $"The access of {name} is revoked, but one-time links that {name} has seen may still work. Repeat the command. {cause}",
-            statusCode: StatusCodes.Status503ServiceUnavailable);
     }
 }

@@ -8,6 +8,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Security.Approvals;
+using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers.Names;
 using OrleansPim.TestKit.Browser;
@@ -307,6 +308,22 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         Assert.False(await WorksAsync(customer, seen.Notice));
         Assert.Equal((true, true), (await WorksAsync(customer, other.Notice), await WorksAsync(customer, mailed.TextBody!)));
         Assert.Empty((await unused.Access.GetAsync(Stop)).Links);
+    }
+
+    [Fact]
+    public async Task Revoking_a_person_without_a_stored_token_ends_their_links_too()
+    {
+        const string Name = "sam@company.example";
+        var customer = await desk.NewCustomerAsync("helped-by-sso");
+        var now = desk.Get<TimeProvider>().GetUtcNow();
+        var action = new AuditRecord(Guid.NewGuid(), now, Name, OperatorRole.Support, "show a link for a further phone", "POST /desk", "Called", [customer.Id]);
+        await desk.Get<AuditWriter>().AddAsync(action with { IsTold = true, Kind = AccountOrderKinds.SendLink }, Stop);
+        var request = new LinkRequest(LinkPurpose.Phone, DeviceId.Administration) { IsSeenByStaff = true, SeenBy = Name };
+        Assert.NotNull((await customer.Subscriber.Access.MakeLinkAsync(request, Stop)).Link);
+
+        Assert.Equal(3, (await CommandLine.RunAsync(desk.Node, "operator", "revoke", Name)).ExitCode);
+
+        Assert.Empty((await customer.Subscriber.Access.GetAsync(Stop)).Links);
     }
 
     [Fact]
