@@ -18,6 +18,7 @@ internal sealed class CheckedList
     private int _doubles;
     private int _capitals;
     private int _fractions;
+    private int _twoNumbers;
 
     /// <summary>Validates every line.</summary>
     /// <exception cref="CliException">The table cannot be read.</exception>
@@ -70,8 +71,23 @@ internal sealed class CheckedList
             yield return string.Create(CultureInfo.InvariantCulture, $"Ids converted to lower case: {_capitals:N0}.");
         if (_fractions > 0)
             yield return string.Create(CultureInfo.InvariantCulture, $"Ids read without a trailing .0: {_fractions:N0}.");
+        if (_twoNumbers > 0)
+        {
+            yield return string.Create(CultureInfo.InvariantCulture, $"Ids of only digits with another phone: {_twoNumbers:N0}. ")
+                + "Such an id counts as the account's phone number. If these are customer numbers, add a letter to them.";
+        }
+
         if (_totals.Count > 0)
             yield return $"Ignored rows of totals: {string.Join(", ", _totals.Take(MaximumTold))}{(_totals.Count > MaximumTold ? ", ..." : ".")}";
+    }
+
+    // The phone may lack the country code.
+    private static bool HasTwoNumbers(NewSubscriber subscriber)
+    {
+        if (subscriber.Profile?.Phone is not { } phone || !subscriber.Id.All(char.IsAsciiDigit))
+            return false;
+        var digits = string.Concat(phone.Replace("(0)", string.Empty, StringComparison.Ordinal).Where(char.IsAsciiDigit));
+        return !subscriber.Id.EndsWith(digits.TrimStart('0'), StringComparison.Ordinal);
     }
 
     private void Skip(ListLine line, string total)
@@ -94,6 +110,7 @@ internal sealed class CheckedList
         {
             _capitals += line.TypedId.Any(char.IsUpper) ? 1 : 0;
             _fractions += line.HadFraction ? 1 : 0;
+            _twoNumbers += HasTwoNumbers(line.Subscriber) ? 1 : 0;
             return null;
         }
 

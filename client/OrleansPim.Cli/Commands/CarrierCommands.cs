@@ -58,11 +58,19 @@ internal static class CarrierCommands
         });
         context.SetAction(
             command,
-            (client, parsed, cancellationToken) => (parsed.GetValue(remove), parsed.GetValue(number)) switch
+            async (client, parsed, cancellationToken) =>
             {
-                (true, _) => new CarrierClient(client).RemoveNumberAsync(parsed.GetRequiredValue(id), cancellationToken),
-                (_, { } digits) => new CarrierClient(client).SetNumberAsync(parsed.GetRequiredValue(id), digits, cancellationToken),
-                _ => new CarrierClient(client).GetAsync(parsed.GetRequiredValue(id), cancellationToken),
+                var carrier = new CarrierClient(client);
+                var before = await carrier.GetAsync(parsed.GetRequiredValue(id), cancellationToken).ConfigureAwait(false);
+                var after = (parsed.GetValue(remove), parsed.GetValue(number)) switch
+                {
+                    (true, _) => await carrier.RemoveNumberAsync(before.Id, cancellationToken).ConfigureAwait(false),
+                    (_, { } digits) => await carrier.SetNumberAsync(before.Id, digits, cancellationToken).ConfigureAwait(false),
+                    _ => before,
+                };
+                if (before.OtherNumber is { } other && after.OtherNumber is null)
+                    context.NewPrinter().Hint($"Before this change, the profile had another phone: {other}");
+                return after;
             },
             static (printer, account) =>
             {

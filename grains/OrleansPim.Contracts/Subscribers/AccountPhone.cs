@@ -9,6 +9,9 @@ internal readonly record struct AccountPhone(string? Number, string? Written)
     /// <summary>The profile's number if it differs from the account's; otherwise <see langword="null"/>.</summary>
     public string? Other => Number is null || Written is null || PhoneNotation.AreSame(Number, Written) ? null : Written;
 
+    /// <summary>The profile's phone if nobody signs in with it. A change of the number overwrites it.</summary>
+    public string? Unassigned => Number is null ? Written : Other;
+
     /// <summary>The number that people see: the account's, as the profile spells it. For an account without one, it is the profile's.</summary>
     public string? Shown => Number is not null && (Written is null || Other is not null) ? $"+{Number}" : Written;
 

@@ -47,6 +47,7 @@ internal static class AccountActions
         Before = AccountSnapshot.Of(before) with
         {
             Number = before.IsRecycled ? string.Empty : RecycledNumbers.NumberOf(before),
+            Phone = AccountPhone.Of(before).Unassigned,
             Identity = before.SignIn?.ProviderIdentity,
         },
     };

@@ -16,14 +16,22 @@ internal static class NumberOrder
 
     private const string Description = "change the number";
 
+    // Only an undo has this field. It names the provider's identity before the change, or Guid.Empty.
+    private const string IdentityField = "identity";
+
     public static void MapNumberOrder(this IEndpointRouteBuilder desk) =>
         desk.MapOrder("/{id}/number", _ => AccountActions.Access(Description, AccountOrderKinds.Number), PrepareAsync);
 
     /// <summary>Whether the caller may change numbers. A number's holder can sign in as the owner, a right that the role support never grants.</summary>
     public static bool IsAllowed(DeskVisit visit) => Caller.Of(visit.Http).Role >= OperatorRole.Operator;
 
-    /// <summary>The initial value of the field.</summary>
-    public static string TextOf(AccountPhone phone) => phone.Number is { } number ? $"+{number}" : phone.Written ?? string.Empty;
+    /// <summary>The initial value of the field. An account with two numbers has none, because either one would drop the other.</summary>
+    public static string TextOf(AccountPhone phone) => phone switch
+    {
+        { Other: not null } => string.Empty,
+        { Number: { } number } => $"+{number}",
+        _ => phone.Written ?? string.Empty,
+    };
 
     private static async Task<Plan> PrepareAsync(Press press)
     {
@@ -34,10 +42,12 @@ internal static class NumberOrder
         var number = PhoneNumbers.TryRead(PhoneNotation.WithoutTrunkPrefix(typed));
 
         // A number without its country code would be stored as another one than the identity provider names.
-        if (typed.Length > 0 && (number is null || !typed.StartsWith('+')))
+        var isMalformed = typed.Length > 0 && (number is null || !typed.StartsWith('+'));
+        var isUndecided = typed.Length == 0 && press.Customer.Phone.Other is not null;
+        if (isMalformed || isUndecided)
             return new Plan(null, visit.Show<ProfilePage>(press.Customer, new ProfileForm(Field), StatusCodes.Status400BadRequest));
         if (number == press.Customer.Phone.Number)
-            return PrepareCorrection(press);
+            return IsLinkedSince(press) ? PlanChange(press, TextOf(new AccountPhone(number, null)), () => Task.CompletedTask) : PrepareCorrection(press);
         visit.Get<AccountNumbers>().RequireUpgrade();
         var assignment = visit.Get<NumberAssignment>();
         if (number is null)
@@ -54,7 +64,7 @@ internal static class NumberOrder
     {
         var (visit, phone) = (press.Visit, press.Customer.Phone);
         var kept = (phone with { Written = null }).Shown;
-        if (FindUnassigned(phone) is null)
+        if (phone.Unassigned is null)
             return press.Refuse(Trouble.Conflict("nothing"));
         return new Plan(CorrectAsync) { Kind = AccountActions.Profile };
 
@@ -67,25 +77,38 @@ internal static class NumberOrder
 
     private static Plan PlanChange(Press press, string next, Func<Task> changeAsync)
     {
-        var former = TextOf(press.Customer.Phone with { Written = null });
-        return new Plan(ChangeAsync) { Kind = AccountActions.Number(Description, press.Customer.Info) };
+        var (visit, account, phone) = (press.Visit, press.Customer.Info, press.Customer.Phone);
+        var unlinks = IsLinkedSince(press);
+        var description = unlinks ? $"{Description}, and unlink the account from its single sign-on identity" : Description;
+        return new Plan(ChangeAsync) { Kind = AccountActions.Number(description, account) };
 
         async Task<IResult> ChangeAsync()
         {
+            // The number goes first, or the person who has the wrong one could link the account again.
             await changeAsync();
-            var fields = new Dictionary<string, string> { [Field] = former };
-            return press.Tell(Describe(press, next) with { Undo = press.Visit.Http.Request.Path, UndoFields = fields });
+            if (unlinks)
+                await visit.Get<AccountControl>().ChangeAsync(account.Id, new UnlinkIdentity(), visit.Stop);
+
+            // Setting the former number would bring back neither the profile's other phone nor a link.
+            var done = Describe(press, next);
+            if (unlinks || phone.Unassigned is not null)
+                return press.Tell(done);
+            var identity = account.SignIn?.ProviderIdentity ?? Guid.Empty;
+            var fields = new Dictionary<string, string> { [Field] = TextOf(phone), [IdentityField] = identity.ToString("N") };
+            return press.Tell(done with { Undo = visit.Http.Request.Path, UndoFields = fields });
         }
     }
+
+    // Whoever has linked the account since the change that is being undone may have done so with the wrong number.
+    private static bool IsLinkedSince(Press press) =>
+        Guid.TryParse(press.Visit.Field(IdentityField), out var before) && press.Customer.Info.SignIn?.ProviderIdentity is { } identity && identity != before;
 
     private static Done Describe(Press press, string next)
     {
         var words = press.Words;
         var title = next.Length > 0 ? words["desk.number.done", next] : words["desk.number.removed"];
-        var unassigned = FindUnassigned(press.Customer.Phone);
+        var unassigned = press.Customer.Phone.Unassigned;
         var isDropped = unassigned is not null && !PhoneNotation.AreSame(unassigned, next);
         return new Done(title, isDropped ? words["desk.number.dropped", unassigned] : null);
     }
-
-    private static string? FindUnassigned(AccountPhone phone) => phone.Number is null ? phone.Written : phone.Other;
 }

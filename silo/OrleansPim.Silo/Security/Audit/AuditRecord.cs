@@ -72,6 +72,10 @@ internal sealed record AccountSnapshot(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Number { get; init; }
 
+    /// <summary>The profile's phone that a change of the number has overwritten, if it was not the account's number.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Phone { get; init; }
+
     /// <summary>The provider's identity that the account was linked to before a change of its number.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Guid? Identity { get; init; }

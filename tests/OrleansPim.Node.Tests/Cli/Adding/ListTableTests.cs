@@ -62,6 +62,14 @@ public sealed class ListTableTests
         Assert.Equal("ann", Assert.Single(list.Subscribers).Id);
     }
 
+    [Theory, InlineData("10001", true), InlineData("447700900101", false), InlineData("c10001", false)]
+    public void Id_of_only_digits_with_another_phone_is_reported(string id, bool isReported)
+    {
+        var list = new CheckedList(ListTable.Find($"id;phone\n{id};+44 7700 900101\n", "id"));
+
+        Assert.Equal(isReported, list.Notes().Any(note => note.StartsWith("Ids of only digits with another phone: 1.", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Id_of_two_people_is_given_to_neither()
     {

@@ -365,8 +365,12 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         var done = await browser.PressAsync(form, "Set the number", ("phone", "+46 (0)70 5552"), Why);
         Assert.Equal((null, customer.Id), (await FindHolderAsync("46705550"), await FindHolderAsync("46705552")));
         Assert.Equal("46705550", Assert.Single(await desk.ReadTrailAsync(customer.Id)).Before!.Number);
+        var now = desk.Get<TimeProvider>().GetUtcNow();
+        var stranger = new ProviderSignIn("https://login.example", "stranger", now, now);
+        Assert.Null((await customer.Subscriber.Access.SignInByProviderAsync(stranger, Stop)).Refusal);
 
         await browser.PressAsync(done, "Undo", Why);
+        Assert.Null((await customer.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, Stop)).SignIn?.ProviderIdentity);
         Assert.Equal((customer.Id, null), (await FindHolderAsync("46705550"), await FindHolderAsync("46705552")));
 
         async Task<string?> FindHolderAsync(string number) =>
@@ -391,12 +395,30 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
 
         await browser.PressAsync(await browser.GetAsync("/desk/twofold/profile"), "Save", ("name", "Tove"), Why);
         Assert.Equal("+46 71 444 44 44", (await account.GetProfileAsync(Stop)).Phone);
-        var done = await browser.PressAsync(await browser.GetAsync("/desk/twofold/profile"), "Set the number", Why);
+        var form = await browser.GetAsync("/desk/twofold/profile");
+        Assert.Equal(400, (await browser.PressAsync(form, "Set the number", Why)).Status);
+        var done = await browser.PressAsync(form, "Set the number", ("phone", "+46723333333"), Why);
 
         Assert.Contains("+46 71 444 44 44 was removed from the profile.", done.Notice, StringComparison.Ordinal);
         Assert.DoesNotContain("twofold", await CheckAsync(), StringComparison.Ordinal);
 
         async Task<string> CheckAsync() => (await CommandLine.RunAsync(desk.Node, "subscriber", "check-numbers")).Output;
+    }
+
+    [Fact]
+    public async Task Phone_that_a_number_change_replaces_is_reported_and_logged_and_has_no_undo()
+    {
+        var noted = await desk.NewCustomerAsync("noted", phone: "+46 73 111 11 11");
+        await desk.NewCustomerAsync("10001", phone: "+46 73 222 22 22");
+        using var browser = await desk.SignInAsync(await desk.NewTokenAsync(OperatorRole.Operator));
+
+        var done = await browser.PressAsync(await browser.GetAsync($"{noted.Page}/profile"), "Set the number", Why);
+        var changed = await CommandLine.RunAsync(desk.Node, "subscriber", "number", "10001", "+46733333333");
+
+        Assert.StartsWith("The account’s number is +46731111111", done.Notice, StringComparison.Ordinal);
+        Assert.DoesNotContain("Undo", done.Notice, StringComparison.Ordinal);
+        Assert.Contains("+46 73 222 22 22", changed.Error, StringComparison.Ordinal);
+        Assert.Contains(await desk.ReadTrailAsync("10001"), action => action.Before?.Phone == "+46 73 222 22 22");
     }
 
     [Theory, InlineData("plundered", "Restore and secure", false, false), InlineData("regretful", "Restore with its passwords", true, false)]
