@@ -17,7 +17,7 @@ internal sealed class SecuringEndpoints(RequestIdSource requestIds) : IPortalAre
 
     public void Map(PortalRoutes routes)
     {
-        routes.Get(Secure, visit => Task.FromResult(visit.Show<SecurePage>(visit.DeviceInfo)));
+        routes.Get(Secure, ExplainAsync);
         routes.Post(Secure, Need.Owner, SecureAsync);
         routes.Get(Secured, ShowStepsAsync);
     }
@@ -26,11 +26,14 @@ internal sealed class SecuringEndpoints(RequestIdSource requestIds) : IPortalAre
     public static bool IssuesPassword(Visit visit) =>
         visit.Device != DeviceId.Provider || (visit.Info.SignIn is { IsEmailConfirmed: true } && ProviderOffer.AllowsPasswords(visit));
 
+    private static async Task<IResult> ExplainAsync(Visit visit) => visit.Show<SecurePage>(await visit.Subscriber.Access.GetAsync(visit.Cancellation));
+
     private async Task<IResult> SecureAsync(Visit visit)
     {
         if (IssuesPassword(visit))
         {
-            var result = await DeviceEndpoints.MakeLinkAsync(visit, new LinkRequest(LinkPurpose.Account, visit.Device) { SecuresAccount = true });
+            var request = new LinkRequest(LinkPurpose.Account, visit.Device) { SecuresAccount = true, KeepsEmail = visit.Query("email") == "keep" };
+            var result = await DeviceEndpoints.MakeLinkAsync(visit, request);
             return result.Link is { } link ? new SeeOther(link.Path) : DeviceEndpoints.Refuse(visit, result.Refusal);
         }
 

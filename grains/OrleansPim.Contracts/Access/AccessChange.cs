@@ -9,6 +9,9 @@ namespace OrleansPim.Contracts.Access;
 public sealed record AccessChange(
     [property: Id(0)] DateTimeOffset At, [property: Id(1)] AccessChangeKind Kind, [property: Id(2)] string Before, [property: Id(3)] string After)
 {
-    /// <summary>The most changes of each kind that one read returns, so that many of one kind hide none of another.</summary>
+    /// <summary>The most changes of each kind that one read returns, so that many of one kind hide none of another. The oldest is among them.</summary>
     public const int MaximumOfKind = 20;
+
+    /// <summary>How many days back a read looks.</summary>
+    public const int Days = 90;
 }

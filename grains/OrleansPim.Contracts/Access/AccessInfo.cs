@@ -33,4 +33,8 @@ public sealed record AccessInfo
     /// <summary>Gets who can sign in through the identity provider, or <see langword="null"/> until the upgrade to 0.8.0 is finalized.</summary>
     [Id(46)]
     public ProviderAccessInfo? Provider { get; init; }
+
+    /// <summary>Gets the e-mail address that securing would put in place of the present one: empty for none, or <see langword="null"/> if it stays.</summary>
+    [Id(47)]
+    public string? ReturningEmail { get; init; }
 }

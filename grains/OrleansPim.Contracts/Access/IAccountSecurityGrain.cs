@@ -42,7 +42,7 @@ public interface IAccountSecurityGrain : IGrainWithStringKey
     Task<int> WithdrawStaffLinksAsync(string? seenBy, DateTimeOffset? until, CancellationToken cancellationToken) =>
         throw new NotSupportedException("This implementation withdraws only all links at once.");
 
-    /// <summary>Lists the changes of access and identity in the complete history, newest first; see <see cref="AccessChange.MaximumOfKind"/>.</summary>
+    /// <summary>Lists the changes of access and identity of the last <see cref="AccessChange.Days"/> days, newest first.</summary>
     /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: the history has a gap.</exception>
     [Alias("GetAccessChanges")]
     Task<IReadOnlyList<AccessChange>> GetAccessChangesAsync(CancellationToken cancellationToken) =>

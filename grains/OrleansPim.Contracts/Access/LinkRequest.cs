@@ -57,6 +57,10 @@ public sealed record LinkRequest([property: Id(0)] LinkPurpose Purpose, [propert
     [Id(320)]
     public bool SecuresAccount { get; init; }
 
+    /// <summary>Gets a value indicating whether that securing leaves the e-mail address, unconfirmed; see <see cref="AccessInfo.ReturningEmail"/>.</summary>
+    [Id(321)]
+    public bool KeepsEmail { get; init; }
+
     /// <summary>Creates the exception for a <see cref="Scope"/> that an older version, which may still run, would ignore.</summary>
     public static InvalidException ScopeUnavailable() => new(
         InvalidReason.UpgradeNotFinalized, "Version 0.5.0 would give this password all data. Upgrade all processes, and then run: pim upgrade finalize");

@@ -35,6 +35,7 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
             RecoveryCodes = RecoveryCodes.Left(state),
             RecoveryCodesBy = RecoveryCodes.Left(state) > 0 ? RecoveryCodes.MakerOf(state) : null,
             Provider = SecuresAll ? ProviderAccess.Describe(state) : null,
+            ReturningEmail = SecuresAll ? TrustedAddress.FindReturning(state, Now) : null,
         };
     }
 
@@ -46,6 +47,8 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
             throw LinkRequest.ScopeUnavailable();
         if (request.SecuresAccount)
             RequireSecuring();
+        if (!request.SecuresAccount || !SecuresAll)
+            request = request with { KeepsEmail = false };
         if (!subscriber.Settings.Regions.Allows(Features.SingleWithdrawals) || request.By != DeviceId.Administration)
             request = request with { SeenBy = null };
         var (link, mailStamp) = (NewLink(subscriber, request.Lifetime), MailStampOf(caller));
@@ -94,7 +97,9 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
 
         Decision<AddDeviceResult> Decide(SubscriberState state, DateTimeOffset time)
         {
-            secures = SecuresAll && LinkDecider.Find(state, read, time) is { SecuresAccount: true };
+            // A retry finds no link any more, and its first attempt may have failed to update the copies.
+            var isRetry = AppPassword.Find(state.Devices.Values, password.Text) is { Kind: (int)DeviceKind.Account };
+            secures = SecuresAll && (isRetry || LinkDecider.Find(state, read, time) is { SecuresAccount: true });
             if (subscriber.Settings.Regions.Allows(Features.PasswordResets))
                 return PasswordResets.Decide(state, read, password, time, SecuresAll);
             return RedemptionDecider.Decide(state, read, password, time, SecuresAll);
@@ -125,7 +130,7 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     public async Task<RefusalReason?> SignOutAsync(Caller caller, RequestId requestId, DeviceId device, DeviceId by, CancellationToken cancellationToken)
     {
         ChangeRules.Check(requestId, device);
-        return await RunAsync(caller, requestId, by, (state, time) => SignOutDecider.Decide(state, requestId, device, by, time), cancellationToken);
+        return await RunAsync(caller, requestId, by, (state, time) => SignOutDecider.Decide(state, requestId, device, by, time, SecuresAll), cancellationToken);
     }
 
     /// <inheritdoc cref="IAccountSecurityGrain.SecureAsync"/>
@@ -231,7 +236,8 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
         var link = MailedLinks.Find(ledger.Committed, secret, subscriber.Settings.Time.GetUtcNow());
         if (link is { Purpose: (int)LinkPurpose.ConfirmEmail } && StoredProfiles.Of(ledger.Committed).Email is { } address)
             await new NameRecords(subscriber.Settings).AddAsync(AccountName.OfAddress(address), subscriber.Id, cancellationToken);
-        return await RunAsync(caller, NewRequest(), by, (state, time) => MailedLinks.DecideConfirmation(state, secret, by, time), cancellationToken);
+        return await RunAsync(
+            caller, NewRequest(), by, (state, time) => MailedLinks.DecideConfirmation(state, secret, by, time, SecuresAll), cancellationToken);
     }
 
     /// <inheritdoc cref="ISubscriberGrain.DismissWelcomeAsync"/>

@@ -39,8 +39,9 @@ internal static class AccountSecuring
     /// <param name="time">Now.</param>
     /// <param name="newPassword">The mutation that adds the account password with which the owner continues; <see langword="null"/> for none.</param>
     /// <param name="orderedAt">See the remarks of the class.</param>
+    /// <param name="keepsEmail">See <see cref="LinkRequest.KeepsEmail"/>.</param>
     public static Decision<TResult> Commit<TResult>(
-        SubscriberState state, TResult result, DeviceId by, DateTimeOffset time, Mutation? newPassword, DateTimeOffset? orderedAt)
+        SubscriberState state, TResult result, DeviceId by, DateTimeOffset time, Mutation? newPassword, DateTimeOffset? orderedAt, bool keepsEmail = false)
     {
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Access, IsSecuring = true } };
         var trustsAddress = MailedLinks.IsEstablished(state, orderedAt ?? time);
@@ -50,7 +51,7 @@ internal static class AccountSecuring
             content.Mutations.Add(newPassword);
         if (orderedAt is { } at)
         {
-            Reset(state, content.Mutations[0].AccountRecordReplaced.Subscriber, by, at);
+            Reset(state, content.Mutations[0].AccountRecordReplaced.Subscriber, by, at, keepsEmail);
             content.Mutations.AddRange(DataRoutes.ResetDefaultCalendar(state));
         }
 
@@ -78,12 +79,15 @@ internal static class AccountSecuring
         return past with { Stored = record, Devices = SubscriberState.Empty.Devices, Scheduling = scheduling };
     }
 
-    private static void Reset(SubscriberState state, StoredSubscriber record, DeviceId by, DateTimeOffset orderedAt)
+    private static void Reset(SubscriberState state, StoredSubscriber record, DeviceId by, DateTimeOffset orderedAt, bool keepsEmail)
     {
         // Nobody could notice a thief while the account was deleted, so that period establishes nothing.
         var judgedAt = record.Deletion is null ? orderedAt : StateViews.ToTime(record.Deletion.AtUnixMs);
         DataRoutes.Close(record);
-        TrustedAddress.Restore(state, record, judgedAt);
+
+        // A thief can ask for this too, so the trusted address stays stored for the next securing.
+        if (!keepsEmail)
+            TrustedAddress.Restore(state, record, judgedAt);
 
         // The linked person who asks must get in again.
         if (by != DeviceId.Provider)

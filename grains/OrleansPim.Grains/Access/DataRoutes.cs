@@ -7,12 +7,18 @@ namespace OrleansPim.Grains.Access;
 internal static class DataRoutes
 {
     /// <summary>Ends push, and turns the accepted shares into invitations again, in a copy of the record.</summary>
-    /// <remarks>The thief may own a received share. Unlike a share that was left, an invitation does not expire.</remarks>
+    /// <remarks>The thief may own a received share. Unlike a share that was left, such an invitation neither expires nor is evicted.</remarks>
     public static void Close(StoredSubscriber record)
     {
         record.PushEndpoints.Clear();
         foreach (var link in record.ShareLinks.Where(link => link.State == (int)ShareState.Accepted))
-            link.State = (int)ShareState.Invited;
+        {
+            (link.State, link.IsDismissed, link.IsPaused) = ((int)ShareState.Invited, false, true);
+
+            // Securing must not fail for lack of space, and the record has none beyond its budgets.
+            if (!AccountRecord.ShareLinksFit(record))
+                link.IsPaused = false;
+        }
     }
 
     /// <summary>Accepts the shares again that were accepted in an earlier state, in a copy of the record.</summary>
@@ -21,7 +27,7 @@ internal static class DataRoutes
         // After a loss in the owner's ledger, an accepted mount needs a pause (rule L11).
         var accepted = past.Stored.ShareLinks.Where(link => link.State == (int)ShareState.Accepted).Select(link => (link.Id, link.Epoch)).ToHashSet();
         foreach (var link in record.ShareLinks.Where(link => link.State == (int)ShareState.Invited && accepted.Contains((link.Id, link.Epoch))))
-            link.State = (int)ShareState.Accepted;
+            (link.State, link.IsPaused) = ((int)ShareState.Accepted, false);
     }
 
     /// <summary>The mutation that resets a default calendar which is not the account's own; none if it is.</summary>

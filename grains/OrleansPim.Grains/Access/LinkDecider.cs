@@ -163,6 +163,7 @@ internal static class LinkDecider
         SeenBy = request.SeenBy is { } name ? AccessViews.Digest(name) : 0,
         Replaces = request.Replaces?.Value ?? string.Empty,
         SecuresAccount = request.SecuresAccount,
+        KeepsEmail = request.KeepsEmail,
     };
 
     private static RefusalReason? Refuse(SubscriberState state, LinkRequest request)

@@ -83,13 +83,19 @@ internal static class MailedLinks
     }
 
     /// <summary>Uses a confirmation link. It needs an owner too: otherwise the reader of a mistyped address could confirm it, and take the account.</summary>
-    public static Decision<bool> DecideConfirmation(SubscriberState state, string secret, DeviceId by, DateTimeOffset time)
+    public static Decision<bool> DecideConfirmation(SubscriberState state, string secret, DeviceId by, DateTimeOffset time, bool keepsTrusted)
     {
         // The label "administration" is refused, because a session of such a device would act with the rights of staff.
         if (by == DeviceId.Administration || !state.FindDevice(by).Owns() || Find(state, secret, time) is not { Purpose: (int)LinkPurpose.ConfirmEmail })
             return Decision<bool>.Nothing(FindConfirmer(state) is not null);
-        return AccessEntry.Commit(state, true, access =>
+        return AccessEntry.Commit(true, [AccessEntry.Replace(state, Confirm)]);
+
+        void Confirm(StoredSubscriber record)
         {
+            var access = record.Access;
+            if (keepsTrusted)
+                TrustedAddress.KeepEstablished(state, record, time);
+
             // Credentials that derive from another device's confirmation must not pass to this one.
             if (FindConfirmer(state) is { } former && former.Id != by.Value)
                 AccessTable.End(access, AccessEvents.None, endsConfirmation: true);
@@ -100,7 +106,7 @@ internal static class MailedLinks
                 if (access.Links[index].Purpose == (int)LinkPurpose.ConfirmEmail)
                     access.Links[index] = new StoredLink(access.Links[index]) { Hash = ByteString.Empty };
             }
-        });
+        }
     }
 
     private static string? EmailOf(SubscriberState state) => StoredProfiles.Of(state).Email;

@@ -19,9 +19,19 @@ internal static class ProviderAccess
     /// <summary>The most refused identities. A further one replaces the oldest.</summary>
     public const int MaximumRefused = 4;
 
+    /// <summary>The time of a link of version 0.7.0 whose age nothing shows. It counts as established, and later devices do not make it recent.</summary>
+    private const long UnknownTime = 1;
+
     private static readonly TimeSpan EstablishedAge = TimeSpan.FromDays(MailedLinks.EstablishedDays);
 
-    public static bool Refuses(StoredProviderLink link, ByteString subject) => link.IsBlocked || Find(link, KeyOf(subject)) is not null;
+    public static bool IsRefused(StoredProviderLink link, ByteString subject) => Find(link, KeyOf(subject)) is not null;
+
+    /// <summary>Stores the time of a link of version 0.7.0 in a copy of it, unless its devices show that time.</summary>
+    public static void KeepUnknownTime(SubscriberState state, StoredProviderLink link)
+    {
+        if (FindLinkTime(state) == UnknownTime)
+            link.LinkedUnixMs = UnknownTime;
+    }
 
     public static ProviderAccessInfo Describe(SubscriberState state)
     {
@@ -34,7 +44,7 @@ internal static class ProviderAccess
     public static void EndIfRecent(SubscriberState state, StoredProviderLink link, DateTimeOffset time)
     {
         link.LinkedUnixMs = FindLinkTime(state);
-        var isEstablished = ToTime(link.LinkedUnixMs) <= time - EstablishedAge;
+        var isEstablished = StateViews.ToTime(link.LinkedUnixMs) <= time - EstablishedAge;
         if (!isEstablished)
             End(link);
     }
@@ -85,6 +95,8 @@ internal static class ProviderAccess
     {
         if (link.Subject.IsEmpty)
             return;
+        if (Find(link, KeyOf(link.Subject)) is { } earlier)
+            link.Refused.Remove(earlier);
         if (link.Refused.Count >= MaximumRefused)
             link.Refused.RemoveAt(0);
         link.Refused.Add(new StoredRefusedIdentity { Key = KeyOf(link.Subject), LinkedUnixMs = link.LinkedUnixMs });
@@ -92,20 +104,21 @@ internal static class ProviderAccess
         link.LinkedUnixMs = 0;
     }
 
-    // A link of version 0.7.0 has no time, but is at least as old as the devices that came through it. Without any, the time is 0.
+    // A link of version 0.7.0 has no time, but is at least as old as the devices that came through it.
     private static long FindLinkTime(SubscriberState state)
     {
         if (state.Access().Provider is not { Subject.IsEmpty: false } link)
             return 0;
         if (link.LinkedUnixMs != 0)
             return link.LinkedUnixMs;
-        var devices = state.Devices.Values.Where(device => device.Id == DeviceId.Provider.Value || device.AddedBy == DeviceId.Provider.Value);
-        return devices.Select(device => device.CreatedUnixMs).DefaultIfEmpty().Min();
+        var known = state.Devices.Values.Concat(state.Access().SignedOut.Select(former => former.Device));
+        var devices = known.Where(device => device.Id == DeviceId.Provider.Value || device.AddedBy == DeviceId.Provider.Value);
+        return devices.Select(device => device.CreatedUnixMs).DefaultIfEmpty(UnknownTime).Min();
     }
 
     private static StoredRefusedIdentity? Find(StoredProviderLink link, long key) => link.Refused.FirstOrDefault(one => one.Key == key);
 
     private static long KeyOf(ByteString subject) => BinaryPrimitives.ReadInt64LittleEndian(subject.Span);
 
-    private static DateTimeOffset? ToTime(long unixMilliseconds) => unixMilliseconds == 0 ? null : StateViews.ToTime(unixMilliseconds);
+    private static DateTimeOffset? ToTime(long unixMilliseconds) => unixMilliseconds <= UnknownTime ? null : StateViews.ToTime(unixMilliseconds);
 }

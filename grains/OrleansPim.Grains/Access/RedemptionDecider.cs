@@ -18,19 +18,20 @@ internal static class RedemptionDecider
     /// <param name="password">The password derived from the secret and the attempt id. It also identifies a retry.</param>
     /// <param name="time">The current time.</param>
     /// <param name="securesAll">Whether the upgrade to 0.8.0 is finalized; see <see cref="AccountSecuring"/>.</param>
-    public static Decision<AddDeviceResult> Decide(SubscriberState state, string secret, AppPassword password, DateTimeOffset time, bool securesAll = false)
+    public static Decision<AddDeviceResult> Decide(SubscriberState state, string secret, AppPassword password, DateTimeOffset time, bool securesAll)
     {
         if (AppPassword.Find(state.Devices.Values, password.Text) is { } made && time - StateViews.ToTime(made.CreatedUnixMs) < RepeatWindow)
             return Decision<AddDeviceResult>.Nothing(Given(made, password));
+        DateTimeOffset? trustsAt = securesAll ? time : null;
         if (LinkDecider.Find(state, secret, time) is { } link)
         {
             if (link.SecuresAccount)
                 return Secure(state, link, password, time, securesAll);
-            return link.OwnsAccount() ? GiveAccount(state, password, link, _ => { }) : GivePhone(state, link, password, time);
+            return link.OwnsAccount() ? GiveAccount(state, password, link, trustsAt, _ => { }) : GivePhone(state, link, password, time);
         }
 
         return state.Stored.Deletion is null && RecoveryCodes.Find(state, secret) is { } code
-            ? GiveAccount(state, password, link: null, access => access.RecoveryCodes.Remove(code))
+            ? GiveAccount(state, password, link: null, trustsAt, access => access.RecoveryCodes.Remove(code))
             : Refuse(RefusalReason.ItemMissing);
     }
 
@@ -63,11 +64,12 @@ internal static class RedemptionDecider
         if (securesAll && notified is not null && TrustedAddress.IsSuspect(state, time))
             notified = null;
         var result = Given(added.DeviceAdded.Device, password) with { NoticeEmail = notified };
-        return AccountSecuring.Commit(state, result, new DeviceId(link.By), time, added, securesAll ? time : null);
+        return AccountSecuring.Commit(state, result, new DeviceId(link.By), time, added, securesAll ? time : null, link.KeepsEmail);
     }
 
     // The device limit does not apply, because the holder of any phone could exhaust it. Other links to an account password are revoked.
-    private static Decision<AddDeviceResult> GiveAccount(SubscriberState state, AppPassword password, StoredLink? link, Action<StoredAccess> useUp)
+    private static Decision<AddDeviceResult> GiveAccount(
+        SubscriberState state, AppPassword password, StoredLink? link, DateTimeOffset? trustsAt, Action<StoredAccess> useUp)
     {
         var replaced = state.Devices.Values.Where(device => device.Kind == (int)DeviceKind.Account).Select(device => device.Id).ToList();
         var label = replaced.FirstOrDefault() ?? FreeLabel(state, "account");
@@ -76,10 +78,12 @@ internal static class RedemptionDecider
         var others = replaced.Skip(1).Select(id => new Mutation { DeviceRevoked = new DeviceRevoked { Id = id } });
         var isFirst = state.Devices.Count == 0 && state.Access() is { HasOwnPassword: false, SignedOut.Count: 0 };
         var notified = isFirst || MailedLinks.IsUnverified(state) ? null : StoredProfiles.Of(state).Email;
-        return AccessEntry.Commit(state, Given(added.DeviceAdded.Device, password) with { NoticeEmail = notified }, Change, [added, .. others]);
+        List<Mutation> mutations = [AccessEntry.Replace(state, Change), added, .. others];
+        return AccessEntry.Commit(Given(added.DeviceAdded.Device, password) with { NoticeEmail = notified }, mutations);
 
-        void Change(StoredAccess access)
+        void Change(StoredSubscriber record)
         {
+            var access = record.Access;
             useUp(access);
             access.HasOwnPassword = true;
 
@@ -91,6 +95,8 @@ internal static class RedemptionDecider
             AccessTable.End(access, AccessEvents.NewAccountPassword | (isRecovery ? AccessEvents.Recovery : AccessEvents.None), endsConfirmation: !passesOn);
             if (passesOn)
                 access.EmailConfirmation = MailedLinks.ConfirmationBy(state, added.DeviceAdded.Device);
+            else if (trustsAt is { } time)
+                TrustedAddress.KeepEstablished(state, record, time);
 
             // Recovery codes exist to replace the account password, so the unused ones stay valid.
             if (replaced.Contains(access.RecoveryMaker))

@@ -38,6 +38,9 @@ internal sealed class Revocation
     private Revocation(SubscriberState state, List<StoredDevice> devices, DeviceId by, DateTimeOffset time) =>
         (_state, _by, _time, _devices) = (state, by, time, devices);
 
+    /// <summary>Whether an established address stays a <see cref="TrustedAddress"/>. Versions before 0.8.0 must not run any more.</summary>
+    public bool KeepsTrusted { get; init; }
+
     /// <summary>The labels of the devices whose secret URLs outlast <see cref="SignOutAndClose"/>.</summary>
     private HashSet<string> Unaffected { get; init; } = [];
 
@@ -47,7 +50,7 @@ internal sealed class Revocation
 
     /// <summary>Ends what a person got through the identity provider: the browsers, the apps, and the phones that those have added.</summary>
     /// <remarks>The phones of version 0.6.0 have no mark, and are found only while the one that added them is listed.</remarks>
-    public static Revocation OfIdentity(SubscriberState state, DateTimeOffset time)
+    public static Revocation OfIdentity(SubscriberState state, DateTimeOffset time, bool keepsTrusted)
     {
         var known = state.Devices.Values.Concat(state.Access().SignedOut.Select(former => former.Device)).ToList();
         var unmarked = known.FindAll(device => !device.IsFromProvider);
@@ -59,7 +62,7 @@ internal sealed class Revocation
         labels.AddRange([.. known.Where(device => device.IsFromProvider).Select(device => device.Id).Except(labels)]);
         var present = labels.Where(state.Devices.ContainsKey).Select(label => state.Devices[label]);
         var others = known.Select(device => device.Id).Except(labels);
-        return new Revocation(state, [.. present], DeviceId.Administration, time) { Unaffected = [.. others] };
+        return new Revocation(state, [.. present], DeviceId.Administration, time) { Unaffected = [.. others], KeepsTrusted = keepsTrusted };
     }
 
     /// <summary>Signs the device out; it can be let in again.</summary>
@@ -84,7 +87,12 @@ internal sealed class Revocation
             if (_devices.Exists(device => RecoveryCodes.EndWith(_state, device)))
                 access.RecoveryCodes.Clear();
             if (MailedLinks.FindConfirmer(_state) is { } confirmer && _devices.Contains(confirmer))
+            {
                 AccessTable.End(access, AccessEvents.None, endsConfirmation: true);
+                if (KeepsTrusted)
+                    TrustedAddress.KeepEstablished(_state, subscriber, _time);
+            }
+
             foreach (var link in access.Links.Where(IsRevoked).ToList())
                 access.Links.Remove(link);
             foreach (var link in subscriber.CalendarLinks.Where(IsRevoked).ToList())

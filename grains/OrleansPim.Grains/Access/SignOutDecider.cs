@@ -11,7 +11,8 @@ internal static class SignOutDecider
 
     /// <summary>Signs a device out. The account password is only ever replaced, and only an owner signs another owner out.</summary>
     /// <returns>Why nothing is done; <see langword="null"/> if it is signed out.</returns>
-    public static Decision<RefusalReason?> Decide(SubscriberState state, RequestId requestId, DeviceId device, DeviceId by, DateTimeOffset time)
+    public static Decision<RefusalReason?> Decide(
+        SubscriberState state, RequestId requestId, DeviceId device, DeviceId by, DateTimeOffset time, bool keepsTrusted)
     {
         if (IsDone(state, requestId))
             return Decision<RefusalReason?>.Nothing(null);
@@ -19,7 +20,7 @@ internal static class SignOutDecider
             return Decision<RefusalReason?>.Nothing(RefusalReason.ItemMissing);
         if (state.FindDevice(by) is not { } asker || found.Kind == DeviceKind.Account || (found.Owns() && !asker.Owns()))
             return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed);
-        return AccessEntry.Commit<RefusalReason?>(null, new Revocation(state, state.Devices[device.Value], by, time).SignOut());
+        return AccessEntry.Commit<RefusalReason?>(null, new Revocation(state, state.Devices[device.Value], by, time) { KeepsTrusted = keepsTrusted }.SignOut());
     }
 
     /// <summary>Lets a device in again, with the password that it has.</summary>
@@ -40,7 +41,7 @@ internal static class SignOutDecider
     }
 
     /// <summary>Revokes a device for an operator or a program, which may end any of them.</summary>
-    public static Decision<bool> DecideRevocation(SubscriberState state, RequestId requestId, DeviceId device, DateTimeOffset time)
+    public static Decision<bool> DecideRevocation(SubscriberState state, RequestId requestId, DeviceId device, DateTimeOffset time, bool keepsTrusted = false)
     {
         if (state.Requests.Find(requestId) is { } done)
             return Decision<bool>.Nothing(RequestKinds.Expect(done.Result, RequestKind.RevokeDevice).Revoked);
@@ -49,12 +50,12 @@ internal static class SignOutDecider
         var found = state.Devices.GetValueOrDefault(device.Value);
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.RevokeDevice, Revoked = found is not null } };
         if (found is not null)
-            content.Mutations.AddRange(new Revocation(state, found, DeviceId.Administration, time).SignOut());
+            content.Mutations.AddRange(new Revocation(state, found, DeviceId.Administration, time) { KeepsTrusted = keepsTrusted }.SignOut());
         return Decision<bool>.Commit(content, _ => found is not null).EvenIfDeleted();
     }
 
     /// <summary>Unlinks the account from its identity at the provider. A revocation never does, since anyone whose token names it can link it next.</summary>
-    public static Decision<int> DecideUnlink(SubscriberState state, RequestId requestId, DateTimeOffset time)
+    public static Decision<int> DecideUnlink(SubscriberState state, RequestId requestId, DateTimeOffset time, bool keepsTrusted = false)
     {
         if (IsDone(state, requestId))
             return Decision<int>.Nothing(0);
@@ -63,7 +64,7 @@ internal static class SignOutDecider
             return AdmitFormerHolder(state);
         if (state.Access().Provider is null)
             return Decision<int>.Nothing(0);
-        return AccessEntry.Commit(0, Revocation.OfIdentity(state, time).SignOutAndClose(ProviderDecider.Unlink));
+        return AccessEntry.Commit(0, Revocation.OfIdentity(state, time, keepsTrusted).SignOutAndClose(ProviderDecider.Unlink));
     }
 
     /// <summary>The listed signed-out devices that have not been reinstated, newest first.</summary>

@@ -19,24 +19,39 @@ internal static class TrustedAddress
     /// <summary>Carries the last trusted address over into a copy of the state's record that has a new profile.</summary>
     public static void Keep(SubscriberState state, StoredSubscriber record, DateTimeOffset time)
     {
-        if (state.Stored.Profile is not { } former)
-            return;
-        var next = record.Profile ?? new StoredProfile();
+        var (former, next) = (state.Stored.Profile ?? new StoredProfile(), record.Profile ?? new StoredProfile());
         var kept = FindKept(former, time);
-        if (next.Email != former.Email && IsTrusted(state, time))
-        {
-            var replacedAt = time.ToUnixTimeMilliseconds();
-            kept = new StoredTrustedEmail { Address = former.Email, IsProvisioned = former.IsEmailProvisioned, ReplacedUnixMs = replacedAt };
-        }
-
-        var usedBytes = Encoding.UTF8.GetByteCount(next.Email + next.OwnEmail);
-        if (kept is null || usedBytes + kept.CalculateSize() + FieldBytes > MaximumBytes)
+        var (isChanged, changedAt) = (next.Email != former.Email, time.ToUnixTimeMilliseconds());
+        var isTyped = next.Email.Length > 0 && record.Access?.TypedEmail == AccessViews.Digest(next.Email);
+        if (isChanged && IsTrusted(state, time))
+            kept = new StoredTrustedEmail { Address = former.Email, IsProvisioned = former.IsEmailProvisioned, ReplacedUnixMs = changedAt };
+        else if (isChanged && isTyped && kept is not { Address.Length: > 0 })
+            kept = new StoredTrustedEmail { ReplacedUnixMs = changedAt };
+        if (kept is null || !Fits(next, kept))
             return;
         next.TrustedEmail = kept;
         record.Profile = next;
     }
 
-    /// <summary>Replaces an address that may be a thief's by the last trusted one, or by none, in a copy of the state's record.</summary>
+    /// <summary>Keeps an established address trusted, in a copy of the state's record in which its confirmation ends or begins anew.</summary>
+    public static void KeepEstablished(SubscriberState state, StoredSubscriber record, DateTimeOffset time)
+    {
+        if (record.Profile is not { } profile || !MailedLinks.IsEstablished(state, time))
+            return;
+        var kept = new StoredTrustedEmail { Address = profile.Email, IsProvisioned = profile.IsEmailProvisioned };
+        if (Fits(profile, kept))
+            profile.TrustedEmail = kept;
+    }
+
+    /// <summary>The address that securing would put in place of the present one: empty for none; <see langword="null"/> if that one stays.</summary>
+    public static string? FindReturning(SubscriberState state, DateTimeOffset time)
+    {
+        var record = AccountRecord.Copy(state);
+        Restore(state, record, time);
+        return record.Profile?.Email == state.Stored.Profile?.Email ? null : record.Profile?.Email;
+    }
+
+    /// <summary>Replaces an address that a device entered recently by the last trusted one, or by none, in a copy of the state's record.</summary>
     /// <remarks>An address that staff entered stays, because the trusted mailbox may be what was stolen. Its links never own the account.</remarks>
     public static void Restore(SubscriberState state, StoredSubscriber record, DateTimeOffset time)
     {
@@ -44,11 +59,10 @@ internal static class TrustedAddress
             return;
         if (!MailedLinks.IsEstablished(state, time))
         {
-            var kept = FindKept(profile, time);
-            if (!IsTyped(state) && kept?.Address != profile.Email)
+            if (FindKept(profile, time) is not { } kept || (!IsTyped(state) && kept.Address != profile.Email))
                 return;
-            profile.Email = kept?.Address ?? string.Empty;
-            profile.IsEmailProvisioned = kept is { IsProvisioned: true };
+            profile.Email = kept.Address;
+            profile.IsEmailProvisioned = kept.IsProvisioned;
         }
 
         profile.ClearOwnEmail();
@@ -74,18 +88,29 @@ internal static class TrustedAddress
         AccessTable.End(record.Access, AccessEvents.AddressChange);
     }
 
-    /// <summary>Whether securing replaces the address of an account that has a profile.</summary>
+    /// <summary>Whether the address of an account that has a profile may be a thief's.</summary>
     public static bool IsSuspect(SubscriberState state, DateTimeOffset time) => IsTyped(state) && !MailedLinks.IsEstablished(state, time);
 
     private static bool IsTrusted(SubscriberState state, DateTimeOffset time)
     {
         var isFromOperator = state.Stored.Profile is { Email.Length: > 0, HasOwnEmail: false } && !IsTyped(state);
-        return isFromOperator || MailedLinks.IsEstablished(state, time);
+        var wasEstablished = state.Stored.Profile is { TrustedEmail: { ReplacedUnixMs: 0 } kept } profile && kept.Address == profile.Email;
+        return isFromOperator || wasEstablished || MailedLinks.IsEstablished(state, time);
     }
 
     // Whether a device entered or removed the address, even if it has confirmed it since.
     private static bool IsTyped(SubscriberState state) => state.Access().TypedEmail == AccessViews.Digest(state.Stored.Profile.Email);
 
-    private static StoredTrustedEmail? FindKept(StoredProfile profile, DateTimeOffset time) =>
-        profile.TrustedEmail is { } kept && time - StateViews.ToTime(kept.ReplacedUnixMs) < Retention ? kept : null;
+    private static bool Fits(StoredProfile profile, StoredTrustedEmail kept) =>
+        Encoding.UTF8.GetByteCount(profile.Email + profile.OwnEmail) + kept.CalculateSize() + FieldBytes <= MaximumBytes;
+
+    private static StoredTrustedEmail? FindKept(StoredProfile profile, DateTimeOffset time)
+    {
+        if (profile.TrustedEmail is not { } kept)
+            return null;
+        if (kept.ReplacedUnixMs == 0)
+            return kept.Address == profile.Email ? kept : null;
+        var lifetime = kept.Address.Length > 0 ? Retention : TimeSpan.FromDays(MailedLinks.EstablishedDays);
+        return time - StateViews.ToTime(kept.ReplacedUnixMs) < lifetime ? kept : null;
+    }
 }

@@ -23,7 +23,12 @@ internal sealed class AccessHistory(StoredSubscriber? record)
 
         async Task<AccessHistory> FollowAsync()
         {
-            var beginning = ledger.Head.Beginning?.Sequence ?? 0;
+            var since = subscriber.Settings.Time.GetUtcNow() - TimeSpan.FromDays(AccessChange.Days);
+            var oldest = await ledger.AggregateAsync(
+                0, since, 0L, (found, entry) => found == 0 && entry.Time >= since ? entry.Sequence : found, cancellationToken);
+            if (oldest == 0)
+                return new AccessHistory(null);
+            var beginning = oldest - 1;
             StoredSubscriber? first = null;
             if (beginning > 0)
                 first = (await ledger.ReplayAsync(beginning, cancellationToken)).Stored;
@@ -77,8 +82,13 @@ internal sealed class AccessHistory(StoredSubscriber? record)
 
     private void Add(Entry entry, AccessChangeKind kind, string before = "", string after = "")
     {
+        // The oldest stays, because it shows the value from before the theft.
         if (_changes.Count(change => change.Kind == kind) == AccessChange.MaximumOfKind)
-            _changes.RemoveAt(_changes.FindIndex(change => change.Kind == kind));
+        {
+            var oldest = _changes.FindIndex(change => change.Kind == kind);
+            _changes.RemoveAt(_changes.FindIndex(oldest + 1, change => change.Kind == kind));
+        }
+
         _changes.Add(new AccessChange(entry.Time, kind, before, after));
     }
 }

@@ -5,6 +5,7 @@ using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Accounts;
 
@@ -72,10 +73,11 @@ internal sealed class AccountDevices(
     public async Task<bool> RevokeAsync(Caller caller, RequestId requestId, DeviceId device, CancellationToken cancellationToken)
     {
         ChangeRules.Check(requestId, device);
+        var keepsTrusted = subscriber.Settings.Regions.Allows(Features.CompleteSecuring);
         try
         {
             return await changes.RunAsync(
-                caller, requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideRevocation(state, requestId, device, time),
+                caller, requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideRevocation(state, requestId, device, time, keepsTrusted),
                 cancellationToken);
         }
         catch (Exception exception) when (exception is UnavailableException or CorruptReplicasException

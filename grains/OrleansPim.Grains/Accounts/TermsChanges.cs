@@ -30,7 +30,9 @@ internal sealed class TermsChanges(SubscriberLedger subscriber, SubscriberChange
         if (change is UnlinkIdentity)
         {
             return await changes.RunAsync(
-                Caller.Service, requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideUnlink(state, requestId, time), cancellationToken);
+                Caller.Service, requestId, DeviceId.Administration,
+                (state, time) => SignOutDecider.DecideUnlink(state, requestId, time, subscriber.Settings.Regions.Allows(Features.CompleteSecuring)),
+                cancellationToken);
         }
 
         if (change is BlockProvider or RefuseIdentity or AdmitIdentity)

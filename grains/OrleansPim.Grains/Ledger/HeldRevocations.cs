@@ -3,6 +3,7 @@ using OrleansPim.Grains.Holds.Format;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Ledger;
 
@@ -16,7 +17,7 @@ namespace OrleansPim.Grains.Ledger;
 /// </remarks>
 internal sealed class HeldRevocations(
     SubscriberLedger subscriber, SubscriberChanges changes, HoldRegister register,
-    Func<SubscriberState, RequestId, DeviceId, DateTimeOffset, Decision<bool>> decideRevocation,
+    Func<SubscriberState, RequestId, DeviceId, DateTimeOffset, bool, Decision<bool>> decideRevocation,
     Func<SubscriberState, RequestId, DateTimeOffset, DateTimeOffset, Decision<bool>> decideSecuring, Action afterSecuring)
 {
     // One element for each call of CommitAsync that is in progress.
@@ -93,7 +94,7 @@ internal sealed class HeldRevocations(
                 return Decision<bool>.Nothing(false).EvenIfDeleted();
             return secures
                 ? decideSecuring(state, id, time, StateViews.ToTime(revocation.SecuredUnixMs))
-                : decideRevocation(state, id, new DeviceId(revocation.Device), time);
+                : decideRevocation(state, id, new DeviceId(revocation.Device), time, subscriber.Settings.Regions.Allows(Features.CompleteSecuring));
         }
     }
 }

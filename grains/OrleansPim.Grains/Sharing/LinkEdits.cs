@@ -48,7 +48,7 @@ internal sealed class LinkEdits(StoredSubscriber stored, EntryStamp stamp)
         if (change.State is not { } state)
             stored.ShareLinks.Remove(link);
         else if (link.State != (int)state)
-            (link.State, link.ChangedUnixMs) = ((int)state, stamp.UnixMilliseconds);
+            (link.State, link.ChangedUnixMs, link.IsPaused) = ((int)state, stamp.UnixMilliseconds, false);
         return null;
     }
 
@@ -92,12 +92,12 @@ internal sealed class LinkEdits(StoredSubscriber stored, EntryStamp stamp)
 
     private bool IsNewInvitation(StoredShareLink link) => link.State == (int)ShareState.Invited && stamp.UnixMilliseconds - link.ChangedUnixMs < Day;
 
-    // Evicts mounts that are not accepted, and so are on no device, oldest first.
+    // Evicts mounts that are not accepted, and so are on no device, oldest first. Those that securing has paused stay.
     private RefusalReason? MakeRoom(StoredShareLink changed, Func<StoredShareLink, bool> mayGo)
     {
         while (!AccountRecord.ShareLinksFit(stored))
         {
-            var idle = stored.ShareLinks.Where(link => link.Id != changed.Id && link.State != (int)ShareState.Accepted && mayGo(link));
+            var idle = stored.ShareLinks.Where(link => link.Id != changed.Id && link.State != (int)ShareState.Accepted && !link.IsPaused && mayGo(link));
             if (idle.MinBy(link => link.ChangedUnixMs) is not { } oldest)
                 return RefusalReason.LimitReached;
             stored.ShareLinks.Remove(oldest);

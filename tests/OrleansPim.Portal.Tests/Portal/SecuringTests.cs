@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.Playwright;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Browser;
@@ -31,6 +32,22 @@ public sealed class SecuringTests(GatewayHost host, SharedChromium chromium) : I
         Assert.True(await AccountPages.WorksAsync(phone.With(AccountPages.PasswordOn(first))));
         Assert.StartsWith("/sign-in", (await thief.GetAsync("/devices")).Address, StringComparison.Ordinal);
         Assert.Contains("href=\"/devices/secured\"", again.Html, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("Continue", ""), InlineData("Secure and keep this address", "new@example.org")]
+    public async Task Page_says_what_becomes_of_the_address_and_the_owner_chooses(string button, string expected)
+    {
+        var phone = await NewPhoneAsync();
+        var subscriber = host.Client.Operator.Subscriber(phone.Subscriber);
+        var device = (await subscriber.Access.GetAsync(Stop)).Devices[0].Id;
+        await subscriber.SetProfileAsync(new RequestId(Guid.NewGuid()), device, new() { Email = "new@example.org" }, Stop);
+        using var owner = await host.SignInAsync(phone);
+
+        var page = await owner.GetAsync("/devices/secure");
+        await owner.PressAsync(await owner.PressAsync(page, button), "Secure my account");
+
+        Assert.Contains("The email address new@example.org is removed", page.Text, StringComparison.Ordinal);
+        Assert.Equal(expected, (await subscriber.GetInfoAsync(ReadConsistency.Linearizable, Stop)).Profile?.Email ?? string.Empty);
     }
 
     [Theory, InlineData("2020-01-01", 200), InlineData("2999-01-01", 422), InlineData("0001-01-01", 422), InlineData("soon", 422)]

@@ -12,10 +12,10 @@ using OrleansPim.Silo.Subscribers.Accounts;
 namespace OrleansPim.Silo.Desk.Orders;
 
 /// <summary>The desk after a theft: securing the account, who may use single sign-on, and what has changed.</summary>
-internal static class SecuringOrders
+internal static partial class SecuringOrders
 {
-    private static readonly ActionKind Block = AccountActions.Access("block single sign-on, and secure the account", AccountOrderKinds.Secure);
-    private static readonly ActionKind Refuse = AccountActions.Access("refuse the single sign-on identity, and secure the account", AccountOrderKinds.Secure);
+    private static readonly ActionKind Block = AccountActions.Access(ActionHistory.BlockText, AccountOrderKinds.Secure);
+    private static readonly ActionKind Refuse = AccountActions.Access(ActionHistory.RefuseText, AccountOrderKinds.Secure);
     private static readonly ActionKind Unblock = new("allow single sign-on again", AuditRule.LogAndNotify, ApprovalRule.OverLimit);
     private static readonly ActionKind Admit = new("admit a refused single sign-on identity", AuditRule.LogAndNotify, ApprovalRule.OverLimit);
 
@@ -47,8 +47,10 @@ internal static class SecuringOrders
         {
             return await visit.Subscriber.Access.GetChangesAsync(visit.Stop);
         }
-        catch (PimException)
+        catch (PimException exception)
         {
+            var logger = visit.Get<ILogger<SecurityView>>();
+            LogChangesUnread(logger, exception);
             return null;
         }
     }
@@ -87,6 +89,9 @@ internal static class SecuringOrders
         await press.Visit.Get<AccountControl>().ChangeAsync(press.Customer.Info.Id, change, press.Visit.Stop);
         return press.Tell(new Done(press.Words["desk.provider.allowed"], press.Words["desk.provider.allowed.text"]));
     });
+
+    [LoggerMessage(5192, LogLevel.Warning, "The desk's security review could not read an account's changes.")]
+    private static partial void LogChangesUnread(ILogger logger, Exception exception);
 }
 
 /// <summary>What the security page shows.</summary>

@@ -13,6 +13,12 @@ internal sealed record PastAction(string Subject, AuditRecord First, bool IsOver
 /// <summary>Finds a credential's actions on accounts in the audit log.</summary>
 internal static class ActionHistory
 {
+    /// <summary>The descriptions of the actions that close single sign-on and then secure the account.</summary>
+    public const string BlockText = "block single sign-on, and secure the account", RefuseText = "refuse the single sign-on identity, and secure the account";
+
+    /// <summary>The second subject of those actions.</summary>
+    public const string Provider = "single sign-on";
+
     /// <summary>Returns the actions of a period, for the accounts whose ids follow a cursor.</summary>
     /// <exception cref="ReplicationException">The log cannot be read now.</exception>
     public static async Task<ILookup<string, PastAction>> ReadAsync(AuditLog log, UndoPeriod period, string? after, CancellationToken cancellationToken)
@@ -39,7 +45,14 @@ internal static class ActionHistory
                 cancelled.Add(claim);
             if (!record.IsTold || cancelled.Contains(record.Id) || record.Kind is AccountOrderKinds.UndoActions or AccountOrderKinds.LastUse)
                 return;
-            var (subject, isOwn) = (SubjectOf(record), record.By == period.By && !(record.At > period.Until));
+            Note(record, SubjectOf(record));
+            if (record.What.StartsWith(BlockText, StringComparison.Ordinal) || record.What.StartsWith(RefuseText, StringComparison.Ordinal))
+                Note(record, Provider);
+        }
+
+        void Note(AuditRecord record, string subject)
+        {
+            var isOwn = record.By == period.By && !(record.At > period.Until);
             foreach (var id in record.For.Where(id => string.CompareOrdinal(id, after) > 0))
             {
                 // If the credential has repeated what another one reversed, the repetition is undone.

@@ -87,6 +87,7 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
             AccountOrderKinds.Profile => await PlanAccessAsync(id, new RevertAccess(first.At, Device: null), "restore the profile", stop),
             AccountOrderKinds.Secure => await PlanAccessAsync(
                 id, new RevertAccess(first.At, Device: null) { IsSecuring = true }, "reinstate the devices, also a stolen one, and resume the shares", stop),
+            ActionHistory.Provider => await PlanProviderAsync(id, stop),
             AccountOrderKinds.SendLink => account.DeletedAt is null ? await PlanLinksAsync(account, first, stop) : null,
             _ => Step.Leave("this command cannot undo it"),
         };
@@ -105,6 +106,15 @@ internal sealed class ActionUndo(PimClient client, AccountControl control, Accou
                     await control.ResumeAsync(account.Id, isByProgram: false, stop);
                 await control.SuspendAsync(account.Id, before, stop);
             });
+    }
+
+    // Only a person can tell whose identity it is, and who has the number now.
+    private async Task<Step?> PlanProviderAsync(SubscriberId id, CancellationToken stop)
+    {
+        var access = await client.Operator.Subscriber(id).Access.GetAsync(stop);
+        return access.Provider is { IsBlocked: true } or { Refused.Count: > 0 }
+            ? Step.Leave("single sign-on stays blocked, or an identity refused. Allow it in the desk's security review")
+            : null;
     }
 
     // The ledger records the operator only for some links, so all open links end.

@@ -131,7 +131,8 @@ internal sealed class AccessPlay(int seed)
     };
 
     private Func<SubscriberState, Rights?> ProbeOf(string secret) => state =>
-        RedemptionDecider.Decide(state, RecoveryCodes.Read(secret), AppPassword.Generate(_world.Subscriber.Cluster.Ids), Now).Content is { } entry
+        RedemptionDecider.Decide(state, RecoveryCodes.Read(secret), AppPassword.Generate(_world.Subscriber.Cluster.Ids), Now, securesAll: true)
+            .Content is { } entry
             ? RightsOf(EntryContent.Parser.ParseFrom(entry.Span).Mutations.Single(mutation => mutation.DeviceAdded is not null).DeviceAdded.Device.ToInfo())
             : null;
 

@@ -7,6 +7,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Subscribers;
@@ -174,7 +175,7 @@ public sealed class AccountSecuringTests
         Assert.True(await MailedLinkOwnsAsync(Hers));
     });
 
-    [Theory, InlineData(89, Hers), InlineData(90, null)]
+    [Theory, InlineData(89, Hers), InlineData(90, Thiefs)]
     public Task Established_address_returns_until_its_mailbox_may_be_another_persons(int days, string? expected) => RunAsync(async () =>
     {
         await EstablishAsync(Hers);
@@ -184,6 +185,150 @@ public sealed class AccountSecuringTests
         await SecureAsync();
 
         Assert.Equal(expected, (await InfoAsync()).Profile?.Email);
+    });
+
+    [Theory]
+    [InlineData("password", true), InlineData("password", false), InlineData("revocation", false), InlineData("code", false), InlineData("again", true)]
+    public Task Established_address_stays_trusted_when_its_confirmation_ends(string end, bool isReplaced) => RunAsync(async () =>
+    {
+        await EstablishAsync(Hers);
+        await (end switch
+        {
+            "password" => _world.AddAsync(LinkPurpose.Account),
+            "revocation" => Ann.RevokeDeviceAsync(_world.NewId(), First, Stop),
+            "code" => Ann.RedeemAsync((await Ann.MakeRecoveryCodesAsync(First, _world.NewId(), Stop))[0], _world.NewId(), Stop),
+            _ => ConfirmAsync(Hers),
+        });
+        if (end != "again")
+            _world.Cluster.Time.Advance(TrustedAddress.Retention);
+        if (isReplaced)
+            await SetAddressAsync((await InfoAsync()).Devices.First(device => device.OwnsAccount).Id, Thiefs);
+
+        await SecureAsync();
+
+        Assert.True(await MailedLinkOwnsAsync(Hers));
+    });
+
+    [Theory, InlineData(29, null), InlineData(30, Hers)]
+    public Task Address_that_was_never_trusted_is_removed_only_while_it_is_recent(int days, string? expected) => RunAsync(async () =>
+    {
+        await SetAddressAsync(First, Hers);
+        _world.Cluster.Time.Advance(TimeSpan.FromDays(days));
+
+        await SecureAsync();
+
+        Assert.Equal(expected, (await InfoAsync()).Profile?.Email);
+        Assert.False(await MailedLinkOwnsAsync(Hers));
+    });
+
+    [Fact]
+    public Task Owner_keeps_the_present_address_and_a_thief_gains_nothing_by_that() => RunAsync(async () =>
+    {
+        await EstablishAsync(Hers);
+        await SetAddressAsync(First, Thiefs);
+        Assert.Equal(Hers, (await Ann.GetAccessAsync(Stop)).ReturningEmail);
+
+        var made = await Ann.MakeLinkAsync(new LinkRequest(LinkPurpose.Account, First) { SecuresAccount = true, KeepsEmail = true }, Stop);
+        await Ann.RedeemAsync(made.Link!.Secret, _world.NewId(), Stop);
+
+        Assert.Equal(Thiefs, (await InfoAsync()).Profile?.Email);
+        await SecureAsync();
+        Assert.True(await MailedLinkOwnsAsync(Hers));
+    });
+
+    [Fact]
+    public Task Retried_redemption_updates_the_copies_of_the_profile() => RunAsync(async () =>
+    {
+        var (world, attempt, calls) = (new SubscriberWorld(_world.Cluster), _world.NewId(), 0);
+        var made = await Ann.MakeLinkAsync(new LinkRequest(LinkPurpose.Account, First) { SecuresAccount = true }, Stop);
+        var access = new AccountAccess(
+            world.Ledger, world.Changes, new DeviceLogins(_world.Cluster.Time),
+            _ => ++calls == 1 ? Task.FromException(new UnavailableException("The index is away.")) : Task.CompletedTask);
+
+        await Assert.ThrowsAsync<UnavailableException>(() => access.RedeemAsync(world.Announced, made.Link!.Secret, attempt, Stop));
+        var retried = await access.RedeemAsync(world.Announced, made.Link!.Secret, attempt, Stop);
+
+        Assert.Equal((true, 2), (retried.Credential is not null, calls));
+    });
+
+    [Fact]
+    public Task Note_of_a_deleted_account_has_no_trusted_address_before_or_after_securing() => RunAsync(async () =>
+    {
+        await EstablishAsync(Hers);
+        await SetAddressAsync(First, Thiefs);
+        await Ann.DeleteAccountAsync(Stop);
+        var expected = new StoredProfile { Deleted = new StoredProfile { Email = Thiefs } };
+        Assert.Equal(expected, await ReadNoteAsync());
+
+        await SecureAsync();
+
+        Assert.Equal(expected, await ReadNoteAsync());
+
+        async Task<StoredProfile> ReadNoteAsync() =>
+            StoredProfile.Parser.ParseFrom(StoredProfiles.NoteOf(await new SubscriberWorld(_world.Cluster).InspectAsync(), isEmailConfirmed: null));
+    });
+
+    [Fact]
+    public void Paused_share_is_shown_and_outlasts_the_invitations_of_strangers()
+    {
+        var record = new StoredSubscriber { ShareLinks = { NewMount(ShareState.Accepted, 1) } };
+        var paused = record.ShareLinks[0];
+        paused.IsDismissed = true;
+
+        DataRoutes.Close(record);
+        record.ShareLinks.AddRange(Enumerable.Range(2, SharingInfo.MaximumLinks).Select(time => NewMount(ShareState.Invited, time)));
+        var refusal = new LinkEdits(record, new EntryStamp(1, 1)).Dismiss(StoredShares.ToId(record.ShareLinks[^1].Id));
+
+        Assert.Null(refusal);
+        Assert.Equal((SharingInfo.MaximumLinks, paused, false), (record.ShareLinks.Count, record.ShareLinks[0], paused.IsDismissed));
+
+        StoredShareLink NewMount(ShareState state, long time) =>
+            new() { Id = Google.Protobuf.ByteString.CopyFrom(_world.Cluster.Ids.NextId().ToByteArray()), State = (int)state, ChangedUnixMs = time };
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Subject_that_is_the_number_is_kept_out_only_by_a_block(bool isId) => RunAsync(async () =>
+    {
+        const string Number = "491712345678";
+        var grain = isId ? _world.NewGrain(SubscriberId.Parse(Number)) : Ann;
+        if (isId)
+            await _world.ProvisionAsync(grain);
+        else
+            await grain.ChangeAccountAsync(_world.NewId(), new SetNumber(Number, FormerHolder: null), Stop);
+        Assert.Null(await SignInByNumberAsync());
+
+        await grain.SecureAsync(_world.NewId(), DeviceId.Administration, Stop);
+        Assert.Null(await SignInByNumberAsync());
+        await grain.ChangeAccountAsync(_world.NewId(), new BlockProvider(IsBlocked: true), Stop);
+
+        Assert.Equal(ProviderRefusal.OtherIdentity, await SignInByNumberAsync());
+
+        async Task<ProviderRefusal?> SignInByNumberAsync()
+        {
+            _world.Cluster.Time.Advance(TimeSpan.FromSeconds(2));
+            return (await grain.SignInByProviderAsync(NewSignIn() with { Subject = $"+{Number}" }, Stop)).Refusal;
+        }
+    });
+
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Old_link_of_version_7_stays_without_its_device(bool isDeleted) => RunAsync(async () =>
+    {
+        _world.Cluster.Regions.Format = FormatLevel.Version7;
+        await SignInAsync("customer");
+        _world.Cluster.Regions.Format = FormatLevel.Newest;
+        _world.Cluster.Time.Advance(TimeSpan.FromDays(MailedLinks.EstablishedDays));
+        if (isDeleted)
+            await Ann.DeleteAccountAsync(Stop);
+        else
+            await Ann.RevokeDeviceAsync(_world.NewId(), DeviceId.Provider, Stop);
+
+        await SecureAsync();
+        if (isDeleted)
+            await Ann.ReturnAccountAsync(Stop);
+        Assert.Null(await SignInAsync("customer"));
+        await SecureAsync();
+
+        Assert.Equal((ProviderRefusal.OtherIdentity, null), (await SignInAsync("thief"), await SignInAsync("customer")));
     });
 
     [Fact]
@@ -272,6 +417,11 @@ public sealed class AccountSecuringTests
         Assert.Equal(
             ["Email ", "Secured ", "ShareAccepted eve", $"Email {Thiefs}", "ShareGiven eve", "Device Thief", "ProviderLinked ", "Device first"],
             changes[false].Select(change => $"{change.Kind} {change.After}"));
+        Assert.Equal("Eve 0", changes[true].Last().After);
+
+        _world.Cluster.Time.Advance(TimeSpan.FromDays(AccessChange.Days + 1));
+        await Ann.SetProfileAsync(_world.NewId(), DeviceId.Administration, new SubscriberProfile { Name = "Ann" }, Stop);
+        Assert.Equal("Eve 20", Assert.Single(await Ann.GetAccessChangesAsync(Stop)).Before);
     });
 
     // Version 0.7.0 may still run, compares its own decisions with these, and would ignore the new fields.

@@ -33,20 +33,25 @@ public sealed class SecuredFieldsTests
         (StoredAccess.Descriptor, "signed_out", "gains the devices, which only an owner or staff can reinstate"),
         (StoredAccess.Descriptor, "recovery_salt recovery_maker recovery_maker_salt recovery_mail_stamp", "stay: void without codes"),
         (StoredAccess.Descriptor, "email_confirmed_day", "stays: void without a confirmation"),
+        (StoredAccess.Descriptor, "session_ends", "stay: they only end sessions, and are void once their device's stamp has ended"),
         (StoredAccess.Descriptor, "failures claims is_welcome_dismissed", "stay: records of the past"),
+
+        (StoredLink.Descriptor, "hash purpose until_unix_ms epoch by by_stamp name replaces mail_stamp scope", "end with the link"),
+        (StoredLink.Descriptor, "is_seen_by_staff seen_by secures_account keeps_email", "end with the link"),
 
         (StoredProviderLink.Descriptor, "subject linked_unix_ms", "end if the link is recent, unless its person asks"),
         (StoredProviderLink.Descriptor, "refused", "gains that subject"),
         (StoredProviderLink.Descriptor, "not_before_unix_ms", "rises, which ends all tokens, and the passwords that derive from the salt"),
         (StoredProviderLink.Descriptor, "issuer salt is_blocked", "stay"),
 
-        (StoredProfile.Descriptor, "email is_email_provisioned", "return to the last trusted address, unless staff entered them"),
+        (StoredProfile.Descriptor, "email is_email_provisioned", "return to the last trusted address, unless staff entered them or the owner keeps them"),
         (StoredProfile.Descriptor, "trusted_email own_email is_own_email_provisioned", "end once the address is trusted"),
         (StoredProfile.Descriptor, "name phone language time_zone", "stay: they open nothing"),
-        (StoredProfile.Descriptor, "is_email_confirmed is_suspended", "are only in the note, which follows"),
+        (StoredProfile.Descriptor, "is_email_confirmed is_suspended deleted", "are only in the note, which follows"),
 
         (StoredAccountDeletion.Descriptor, "is_secured", "is set, so that the return is secured too"),
         (StoredAccountDeletion.Descriptor, "shares_to_copy", "all end"),
+        (StoredAccountDeletion.Descriptor, "profile", "stays: staff find the account by it, and the return does not use it"),
         (StoredAccountDeletion.Descriptor, "at_unix_ms before_sequence shares is_erased", "stay: records of the past"),
 
         (StoredCollection.Descriptor, "properties", "the default calendar becomes an own one"),

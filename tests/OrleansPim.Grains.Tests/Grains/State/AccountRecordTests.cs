@@ -108,7 +108,7 @@ public sealed class AccountRecordTests
         var request = new LinkRequest(LinkPurpose.Phone, DeviceId.Administration) { Replaces = new DeviceId(Label(0)) };
         var linked = Apply(_largest, LinkDecider.Decide(_largest, request, link, Now));
 
-        var decision = RedemptionDecider.Decide(linked, link.Secret, AppPassword.Generate(_world.Ids), Now);
+        var decision = RedemptionDecider.Decide(linked, link.Secret, AppPassword.Generate(_world.Ids), Now, securesAll: true);
 
         var renewed = Apply(linked, decision);
         Assert.Equal([Label(0)], renewed.Devices.Keys);

@@ -10,6 +10,7 @@ using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Security.Approvals;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers.Accounts;
 using OrleansPim.Silo.Subscribers.Names;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Cli;
@@ -201,6 +202,10 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
 
         await browser.PressAsync(await browser.GetAsync(customer.Page), "Also block", Why);
         Assert.Equal(ProviderRefusal.OtherIdentity, await SignInAsync("second"));
+        var block = (await desk.ReadTrailAsync(customer.Id)).First(order => order.Kind == AccountOrderKinds.Secure);
+        var actions = await ActionHistory.ReadAsync(desk.Get<AuditLog>(), new UndoPeriod(block.By, block.At, Until: null), after: null, Stop);
+        var undo = await desk.Get<ActionUndo>().RunAsync(SubscriberId.Parse(customer.Id), actions[customer.Id], isDryRun: true, Stop);
+        Assert.Contains(undo.Left, line => line.Contains("single sign-on stays blocked", StringComparison.Ordinal));
         await ReviewAsync("Allow single sign-on");
         Assert.Equal((ProviderRefusal.OtherIdentity, null), (await SignInAsync("first"), await SignInAsync("second")));
         await ReviewAsync("That was the customer");
