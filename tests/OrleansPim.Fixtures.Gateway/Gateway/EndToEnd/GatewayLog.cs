@@ -5,16 +5,18 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
 /// <summary>Keeps what the gateway logs as an operator sees it by default: from information up.</summary>
-internal sealed class GatewayLog(string category = "OrleansPim.Gateway") : ILoggerProvider
+internal sealed class GatewayLog(string? category = null) : ILoggerProvider
 {
+    private readonly string[] _prefixes = category is null
+        ? ["OrleansPim.Gateway", "OrleansPim.Outbound", "OrleansPim.Portal"]
+        : [category, "OrleansPim.Portal"];
+
     private readonly ConcurrentQueue<string> _lines = new();
 
     public IReadOnlyList<string> Lines => [.. _lines];
 
     public ILogger CreateLogger(string categoryName) =>
-        categoryName.StartsWith(category, StringComparison.Ordinal) || categoryName.StartsWith("OrleansPim.Portal", StringComparison.Ordinal)
-            ? new Logger(_lines)
-            : NullLogger.Instance;
+        _prefixes.Any(prefix => categoryName.StartsWith(prefix, StringComparison.Ordinal)) ? new Logger(_lines) : NullLogger.Instance;
 
     public void Dispose()
     {
