@@ -75,6 +75,15 @@ internal static class DrillRules
             return $"The monitoring section's holdSeconds must be 1 to {MaximumSeconds}.";
         if (drill.Monitoring is { } monitoring && string.IsNullOrWhiteSpace(monitoring.Reason))
             return "The monitoring section must give the reason why the fault pages, or why it does not.";
+        if (FindUnknownAlerts(drill) is [_, ..] unknown)
+            return $"Unknown alert '{string.Join("', '", unknown)}'. Available alerts: {string.Join(", ", ShippedAlerts.Names)}.";
         return drill.Criteria is { EqualWithinSeconds: > 0, RecoveredWithinSeconds: > 0 } ? null : "The time limits in the criteria must be greater than 0.";
+    }
+
+    // An alert that does not exist never fires, so it would pass as silent.
+    private static List<string> FindUnknownAlerts(DrillDefinition drill)
+    {
+        var named = drill.Alerts.Concat(drill.PendingAlerts ?? []).Concat(drill.SilentAlerts ?? []).Concat(drill.Monitoring?.Pages ?? []);
+        return [.. named.Except(ShippedAlerts.Names, StringComparer.Ordinal)];
     }
 }

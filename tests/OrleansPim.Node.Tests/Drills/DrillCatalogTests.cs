@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using OrleansPim.Drills.Catalog;
-using OrleansPim.Drills.Running.Alerts;
 using OrleansPim.Tests.Tidy;
 
 namespace OrleansPim.Tests.Drills;
@@ -28,8 +27,6 @@ public sealed class DrillCatalogTests
     [Fact]
     public void Every_drill_is_complete()
     {
-        var alerts = Causes("page").Concat(Causes("ticket")).ToList();
-
         Assert.All(DrillCatalog.All, drill =>
         {
             Assert.NotEmpty(drill.Hypothesis);
@@ -39,7 +36,6 @@ public sealed class DrillCatalogTests
             Assert.InRange(drill.Injection.Regions, 1, 2);
             Assert.True(drill.Criteria.EqualWithinSeconds > 0 && drill.Criteria.RecoveredWithinSeconds > 0);
             Assert.Equal(drill.Injection.Fault == "clock" ? drill.Injection.Pulses : 0, drill.Injection.OffsetsSeconds?.Count ?? 0);
-            Assert.Empty(drill.Alerts.Concat(drill.PendingAlerts ?? []).Concat(drill.SilentAlerts ?? []).Except(alerts));
         });
     }
 

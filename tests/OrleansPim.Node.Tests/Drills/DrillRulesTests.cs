@@ -18,6 +18,8 @@ public sealed class DrillRulesTests
     [InlineData("\"fault\": \"full\"", "\"fault\": \"latency\", \"subscribers\": 1, \"delaysMilliseconds\": [[0, 0, 400]]", "at least 20 ms")]
     [InlineData("\"equalWithinSeconds\": 60", "\"equalWithinSeconds\": 0", "time limits in the criteria must be greater than 0")]
     [InlineData("\"reason\":", "\"holdSeconds\": 0, \"reason\":", "holdSeconds must be 1 to 1800")]
+    [InlineData("\"alerts\":", "\"silentAlerts\": [\"PimRecovering\"], \"alerts\":", "Unknown alert 'PimRecovering'")]
+    [InlineData("PimRegionSick/region-full", "PimRegionSick/recovering", "Unknown alert 'PimRegionSick/recovering'")]
     public void Wrong_drill_is_refused_with_its_fault(string right, string wrong, string message)
     {
         var text = DrillCatalog.Text("disk-full");

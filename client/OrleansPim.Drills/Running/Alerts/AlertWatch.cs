@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text.Json;
 using OrleansPim.Client;
+using OrleansPim.Drills.Catalog;
 
 namespace OrleansPim.Drills.Running.Alerts;
 

@@ -1,4 +1,4 @@
-namespace OrleansPim.Drills.Running.Alerts;
+namespace OrleansPim.Drills.Catalog;
 
 /// <summary>Names one cause of an alert, as <c>PimSubscribersHeld/recovering</c>. An alert's name alone means the cause of the same name.</summary>
 internal static class AlertNames
