@@ -61,7 +61,7 @@ internal static class Adviser
     public static IEnumerable<HealthFinding> JudgeVaultProcess(VaultAnswer answer)
     {
         var report = answer.Report;
-        var found = (answer.Findings ?? JudgeOlderProcess(answer)).Where(finding => !Array.Exists(Shared, kind => kind.Matches(finding)));
+        var found = answer.Findings.Where(finding => !Array.Exists(Shared, kind => kind.Matches(finding)));
         if (report.Silence is null)
             return found.Select(finding => Relay(finding, answer));
         var behind = answer.BehindWithoutPhotos;
@@ -95,14 +95,6 @@ internal static class Adviser
     // `pim vault prune` opens the vault itself, and has no --url.
     private static string WithUrl(string? command, string url) =>
         command is not null && command.Contains(PruningCommandLine.Plain, StringComparison.Ordinal) ? command : $"{command ?? "pim status"} --url {url}";
-
-    // Versions before 0.6.0 report only metrics.
-    private static IEnumerable<HealthFinding> JudgeOlderProcess(VaultAnswer answer) =>
-    [
-        .. answer.IsReady ? [] : (HealthFinding[])[NotReady.Report("It is starting, or cannot read the regions.") with { IsAboutVault = true }],
-        .. answer.Facts is { } facts ? JudgeVault(facts) : [],
-        .. answer.IsShort ? (HealthFinding[])[RoomShort.Report("Storage for the vault is running low.") with { IsAboutVault = true }] : [],
-    ];
 
     private static IEnumerable<HealthFinding> JudgeStart(StatusView view)
     {

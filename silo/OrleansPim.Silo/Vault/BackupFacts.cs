@@ -125,31 +125,18 @@ internal sealed record BackupFacts(TimeSpan Behind, TimeSpan Interval, int Forke
         };
     }
 
-    /// <summary>Reads the facts from the metrics of a vault process of any version.</summary>
+    /// <summary>Reads only the lag and the interval from the metrics of a vault process. Its findings cover the rest.</summary>
     /// <returns><see langword="null"/> if the process reports no vault.</returns>
     public static BackupFacts? Parse(string metrics)
     {
-        int Count(string name) => (int)(Find(metrics, $"pim_vault_{name}") ?? 0);
         TimeSpan Time(string name) => TimeSpan.FromSeconds(Find(metrics, $"pim_vault_{name}_seconds") ?? 0);
 
         if (Find(metrics, "pim_vault_behind_seconds") is null || Find(metrics, "pim_vault_interval_seconds") is null)
             return null;
-        return new BackupFacts(Time("behind"), Time("interval"), Count("forks"), Count("failing") == 0 ? null : "The vault process has the cause.")
+        return new BackupFacts(Time("behind"), Time("interval"), Forked: 0, Error: null)
         {
-            IsGone = Count("gone") > 0,
             HasCompleted = Find(metrics, "pim_vault_completed") != 0,
             PhotoDelay = Time("photo_delay"),
-            Damaged = Count("damaged"),
-            Unsealed = Count("unsealed"),
-            SinceRehearsal = Time("rehearsal_age"),
-            RehearsedWithin = Time("rehearsal_round"),
-            Differing = Count("differing"),
-            SinceVerification = Time("verification_age"),
-            VerificationInterval = Time("verification_interval"),
-            RestoreEstimate = Time("restore_estimate"),
-            RestoreObjective = Time("restore_objective"),
-            SincePruning = Time("pruning_age"),
-            OverdueErasures = Count("erasures_overdue"),
         };
     }
 

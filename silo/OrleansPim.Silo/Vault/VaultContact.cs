@@ -120,11 +120,9 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
         var (facts, isReady, now) = (BackupFacts.Parse(metrics), BackupFacts.Find(metrics, "pim_ready") != 0, time.GetUtcNow());
         if (facts is null && isReady)
             throw new InvalidDataException("It responds but reports no vault status: it is waiting for its regions or has no vault.");
-        var findings = BackupFacts.Find(metrics, "pim_health_findings") is null
-            ? null
-            : await _http.GetFromJsonAsync<List<HealthFinding>>(new Uri(vault, FindingsRoute), Strict, cancellationToken)
-                ?? throw new InvalidDataException("Its list of findings is missing.");
-        if (findings?.Exists(finding => finding is null) == true)
+        var findings = await _http.GetFromJsonAsync<List<HealthFinding>>(new Uri(vault, FindingsRoute), Strict, cancellationToken)
+            ?? throw new InvalidDataException("Its list of findings is missing.");
+        if (findings.Exists(finding => finding is null))
             throw new InvalidDataException("Its list of findings is malformed.");
         var report = _last.Report with { Silence = null, Locked = BackupFacts.Find(metrics, "pim_vault_locked") is { } locked ? locked > 0 : null };
         if (facts is not null)
@@ -137,10 +135,8 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
         return new VaultAnswer(report)
         {
             At = now,
-            Findings = findings?.Take(MaximumFindings).ToList(),
+            Findings = [.. findings.Take(MaximumFindings)],
             Facts = facts,
-            IsReady = isReady,
-            IsShort = BackupFacts.Find(metrics, "pim_room_short") > 0,
         };
     }
 
@@ -167,15 +163,9 @@ internal sealed record VaultAnswer(VaultContactReport Report)
         ? facts.BehindWithoutPhotos + SilentFor
         : TimeSpan.FromSeconds(Report.SecondsBehind) - (Facts?.PhotoDelay ?? TimeSpan.Zero);
 
-    /// <summary>The process's findings; <see langword="null"/> from versions before 0.6.0, for which the properties below stand in.</summary>
-    public IReadOnlyList<HealthFinding>? Findings { get; init; }
+    /// <summary>The process's findings at its last answer.</summary>
+    public IReadOnlyList<HealthFinding> Findings { get; init; } = [];
 
     /// <summary>The vault's facts in its metrics.</summary>
     public BackupFacts? Facts { get; init; }
-
-    /// <summary>Whether it has started and can read the regions.</summary>
-    public bool IsReady { get; init; } = true;
-
-    /// <summary>Whether its storage is running low.</summary>
-    public bool IsShort { get; init; }
 }

@@ -118,12 +118,10 @@ public sealed class AdviserTests
     public void Backup_that_has_stopped_for_hours_needs_an_operator_now(int minutes, bool isUrgent)
     {
         var view = StatusViews.Healthy with { Vault = new BackupFacts(TimeSpan.FromMinutes(minutes), TimeSpan.FromMinutes(5), Forked: 0, Error: null) };
-        var older = new VaultAnswer(new VaultContactReport("http://vault/", null, minutes * 60, 300, Silence: null)) { Facts = view.Vault };
-        var silent = new VaultAnswer(older.Report with { Silence = "Refused" });
+        var silent = new VaultAnswer(new VaultContactReport("http://vault/", null, minutes * 60, 300, "Refused"));
 
         Assert.Equal(isUrgent ? "now" : "soon", Assert.Single(Adviser.Judge(view)).Urgency);
-        Assert.All([older, silent], answer => Assert.Equal(
-            isUrgent ? "now" : "soon", Adviser.Judge(StatusViews.Healthy with { VaultElsewhere = answer })[0].Urgency));
+        Assert.Equal(isUrgent ? "now" : "soon", Adviser.Judge(StatusViews.Healthy with { VaultElsewhere = silent })[0].Urgency);
     }
 
     [Fact]

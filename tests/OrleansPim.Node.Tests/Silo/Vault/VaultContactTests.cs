@@ -28,7 +28,6 @@ public sealed class VaultContactTests(RunningNode node)
 
         Assert.True(
             contact.Answer.Report is { CompleteAt: not null, Silence: null, SecondsBehind: <= 900, SecondsOfInterval: 300 }, $"{contact.Answer.Report}");
-        Assert.NotNull(contact.Answer.Findings);
         clock.Advance(TimeSpan.FromMinutes(16));
         Assert.True(contact.Answer.Report.SecondsBehind > 900);
     }
@@ -38,7 +37,9 @@ public sealed class VaultContactTests(RunningNode node)
     {
         var clock = new TestClock();
         var restarted = ScriptedServer.Answer("200 OK", "", $"{Punctual}pim_vault_completed 0\n");
-        await using var vault = new ScriptedServer(restarted, ScriptedServer.Answer("200 OK", "", $"{Punctual}pim_vault_completed 1\n"), restarted);
+        var completed = ScriptedServer.Answer("200 OK", "", $"{Punctual}pim_vault_completed 1\n");
+        var findings = ScriptedServer.Answer("200 OK", "", "[]");
+        await using var vault = new ScriptedServer(restarted, findings, completed, findings, restarted, findings);
         using var contact = new VaultContact(vault.Address, clock, NullLogger<VaultContact>.Instance);
         var heard = new List<DateTimeOffset?>();
         var startedAt = clock.GetUtcNow();
@@ -70,30 +71,11 @@ public sealed class VaultContactTests(RunningNode node)
         Assert.DoesNotContain("Everything is healthy", output.ToString(), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("pim_ready 0", "not-ready")]
-    [InlineData("pim_ready 1\npim_vault_failing 1", "vault-failing")]
-    [InlineData("pim_vault_failing 1\npim_vault_gone 1", "vault-gone")]
-    [InlineData("pim_vault_damaged{} 2", "vault-damaged")]
-    [InlineData("pim_vault_unsealed 1", "vault-unsealed")]
-    [InlineData("pim_vault_erasures_overdue 1", "vault-erasure-overdue")]
-    [InlineData("pim_room_short{place=\"vault\"} 1", "room-short")]
-    [InlineData("pim_ready 1\npim_vault_failing 0\npim_vault_forks 0", null)]
-    public async Task Vault_process_without_a_list_of_findings_is_judged_by_its_metrics(string figures, string? kind)
-    {
-        await using var vault = new ScriptedServer(ScriptedServer.Answer("200 OK", "", $"{Punctual}{figures}"));
-        using var contact = new VaultContact(vault.Address, new TestClock(), NullLogger<VaultContact>.Instance);
-
-        await contact.RunAsync(Stop);
-
-        Assert.Equal(kind, Adviser.JudgeVaultProcess(contact.Answer).SingleOrDefault()?.Kind);
-    }
-
     [Theory, InlineData("null"), InlineData("[null]"), InlineData("[{}]"), InlineData("[")]
     public async Task Malformed_list_of_findings_is_a_silence(string list)
     {
         await using var vault = new ScriptedServer(
-            ScriptedServer.Answer("200 OK", "", $"{Punctual}pim_health_findings 0"), ScriptedServer.Answer("200 OK", "", list));
+            ScriptedServer.Answer("200 OK", "", Punctual), ScriptedServer.Answer("200 OK", "", list));
         using var contact = new VaultContact(vault.Address, new TestClock(), NullLogger<VaultContact>.Instance);
 
         await contact.RunAsync(Stop);
