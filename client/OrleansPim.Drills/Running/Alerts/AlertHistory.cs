@@ -60,7 +60,7 @@ internal sealed class AlertHistory(IReadOnlyList<ActiveAlert> earlier)
 }
 
 /// <summary>A pending or firing alert, as Prometheus lists it.</summary>
-/// <param name="Name">The rule's name with the cause; see <see cref="AlertNames"/>.</param>
+/// <param name="Name">The rule's name with the cause; see <see cref="Catalog.AlertNames"/>.</param>
 /// <param name="Severity"><c>page</c> or <c>ticket</c>.</param>
 /// <param name="IsFiring">Whether it fires; otherwise it is pending.</param>
 /// <param name="Identity">Its labels and the time when it became active. Comparing these needs no common clock with Prometheus.</param>
