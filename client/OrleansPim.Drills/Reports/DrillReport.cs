@@ -36,12 +36,7 @@ internal sealed record DrillReport(
     public DrillEnding Ending { get; init; }
 
     /// <summary>The kinds of the criteria that were not met, the most serious first.</summary>
-    /// <remarks>The figures count too, because the checks in a report of 0.4.0 have no kinds.</remarks>
-    public IReadOnlyList<FailureKind> Failures =>
-    [
-        .. Checks.Where(check => check.Passed == false).Select(check => check.Kind)
-            .Concat(Figures is { Lost: > 0 } or { Deleted: > 0 } ? [FailureKind.LostData] : []).Distinct().OrderDescending(),
-    ];
+    public IReadOnlyList<FailureKind> Failures => [.. Checks.Where(check => check.Passed == false).Select(check => check.Kind).Distinct().OrderDescending()];
 
     /// <summary>The report of a drill that measured nothing.</summary>
     public static DrillReport Unfinished(DrillDefinition drill, DateTimeOffset at, DrillEnding ending, string reason) =>

@@ -78,7 +78,7 @@ public sealed partial class DrillPageTests
         {
             Monitoring = new MonitoringFigures(0.4, false, [new FiredAlert("PimRegionUnavailable", "ticket", 5)], []),
         },
-        [new DrillCheck("no acknowledged write is lost", false, "1 of 50 lost")],
+        [new DrillCheck("no acknowledged write is lost", false, "1 of 50 lost", FailureKind.LostData)],
         [],
         [],
         [new DrillMark(8, "injected"), new DrillMark(8.5, "noticed"), new DrillMark(14, "healed")],

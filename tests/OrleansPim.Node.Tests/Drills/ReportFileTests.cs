@@ -54,6 +54,18 @@ public sealed class ReportFileTests
         Assert.Throws<JsonException>(() => ReportFile.Read(path));
     }
 
+    [Fact]
+    public void Check_without_its_kind_is_refused()
+    {
+        using var folder = new TemporaryFolder();
+        var path = Path.Combine(folder.Path, "report.json");
+        var report = JsonSerializer.SerializeToNode(NewReport(), JsonSerializerOptions.Web)!;
+        Assert.True(report["checks"]![0]!.AsObject().Remove("kind"));
+        File.WriteAllText(path, $"[{report.ToJsonString()}]");
+
+        Assert.Throws<JsonException>(() => ReportFile.Read(path));
+    }
+
     private static DrillReport NewReport() => new(
         DrillCatalog.Find("region-blackhole")!,
         ["beta"],
