@@ -1,11 +1,11 @@
 using System.IO.Compression;
+using System.IO.Hashing;
 using System.Security.Cryptography;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>One file of an archive. The archive's directory is untrusted, so reads are limited in length.</summary>
-/// <remarks><see cref="ZipArchive"/> verifies the checksum at the end of a file, and throws <see cref="InvalidDataException"/>.</remarks>
+/// <summary>One file of an archive. The archive's directory is untrusted, so reads are limited in length and verified by checksum.</summary>
 internal sealed class ArchiveFile(string path, ZipArchiveEntry entry, ImportAllowance allowance, ImportMemory memory)
 {
     private string? _tag;
@@ -42,7 +42,7 @@ internal sealed class ArchiveFile(string path, ZipArchiveEntry entry, ImportAllo
     public async Task<T> ReadAsync<T>(long limit, Func<HttpRefusal>? refusal, Func<Stream, Task<T>> read, CancellationToken cancellationToken)
     {
         var raw = await entry.OpenAsync(cancellationToken);
-        var whole = new AllowanceStream(raw, allowance);
+        var whole = new ChecksumStream(raw, entry.Crc32, allowance);
         var limited = new LimitedStream(whole, limit, refusal);
         await using (raw)
         await using (whole)
@@ -74,17 +74,25 @@ internal sealed class ArchiveFile(string path, ZipArchiveEntry entry, ImportAllo
     }
 }
 
-/// <summary>Counts the bytes of an archived file against the import's budget.</summary>
+/// <summary>Verifies the CRC-32 of an archived file at the end of the stream, and counts its bytes against the import's budget.</summary>
+/// <remarks><see cref="ZipArchive"/> does not check a file that ends before its declared length.</remarks>
 /// <param name="inner">The file.</param>
+/// <param name="expected">The checksum that the archive's directory names.</param>
 /// <param name="allowance">The import's remaining budget of decompressed bytes.</param>
-internal sealed class AllowanceStream(Stream inner, ImportAllowance allowance) : ForwardStream
+internal sealed class ChecksumStream(Stream inner, uint expected, ImportAllowance allowance) : ForwardStream
 {
+    private readonly Crc32 _checksum = new();
+
     /// <inheritdoc/>
     /// <exception cref="HttpRefusal">The import has unpacked too many bytes.</exception>
+    /// <exception cref="InvalidDataException">The checksum does not match.</exception>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         var read = await inner.ReadAsync(buffer, cancellationToken);
         allowance.TakeBytes(read);
-        return read;
+        _checksum.Append(buffer.Span[..read]);
+        return read > 0 || buffer.IsEmpty || _checksum.GetCurrentHashAsUInt32() == expected
+            ? read
+            : throw new InvalidDataException("The file does not match its checksum in the archive.");
     }
 }

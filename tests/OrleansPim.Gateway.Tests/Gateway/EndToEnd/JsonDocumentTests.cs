@@ -83,7 +83,8 @@ public sealed class JsonDocumentTests(GatewayHost host)
         foreach (var (method, path, _) in Routes)
         {
             var address = phone.Api(path[(Root.Length + 1)..].Replace("{", "", StringComparison.Ordinal).Replace("}", "", StringComparison.Ordinal));
-            var answer = await phone.SendAsync(method, $"{address}?colour=red", "{}", Family.Json);
+            var type = path.EndsWith("/import", StringComparison.Ordinal) ? ("Content-Type", "text/plain") : Family.Json;
+            var answer = await phone.SendAsync(method, $"{address}?colour=red", "{}", type);
             Assert.True(answer.Code == 400 && answer.Text.Contains("Unknown parameter colour", StringComparison.Ordinal), $"{method} {path}: {answer.Text}");
         }
     }

@@ -248,7 +248,7 @@ public sealed class TakeoutTests(GatewayHost host)
         Assert.Equal((400, 404), (answer.Code, (await phone.GetAsync(phone.Photos + "a.jpg")).Code));
     }
 
-    /// <summary>Goal: the library's check suffices. Method: a wrong checksum in the directory, beside a length that is right, too long or too short.</summary>
+    /// <summary>Goal: no damaged file is stored. Method: a wrong checksum in the directory, beside a length that is right, too long or too short.</summary>
     [Theory]
     [InlineData(CompressionLevel.NoCompression, 0), InlineData(CompressionLevel.NoCompression, 1), InlineData(CompressionLevel.NoCompression, -1)]
     [InlineData(CompressionLevel.Optimal, 0), InlineData(CompressionLevel.Optimal, 1), InlineData(CompressionLevel.Optimal, -1)]
