@@ -27,6 +27,9 @@ internal static class IntendedDifferences
         // An undo keeps both photos if a name is taken.
         "POST /history/undo", "POST /history/bring-back", "POST /api/v1/subscribers/{id}/undo",
 
+        // A sign-out reads the account also for a browser that is not remembered.
+        "POST /sign-out",
+
         // A photo that has changed no longer refuses the rest of a selection.
         "POST /photos/{**folder}",
 

@@ -130,8 +130,9 @@ public sealed class SignInTests(AccountHost host)
     {
         using var ann = await Owner.NewAsync(host.Gateway);
         using var bob = await Owner.NewAsync(host.Gateway);
-        var (tab, before) = (await ann.Browser.GetAsync(address), (await ann.CountEntriesAsync(), await bob.CountEntriesAsync()));
+        var tab = await ann.Browser.GetAsync(address);
         await ann.Browser.PressAsync(tab, "Sign out");
+        var before = (await ann.CountEntriesAsync(), await bob.CountEntriesAsync());
         await ann.Browser.SignInAsync(bob.Phone.Subscriber.Value, bob.Phone.Password!);
 
         var page = hasFile
