@@ -514,7 +514,7 @@ public sealed class AccountSecuringTests
         return (await Ann.SignInByProviderAsync(NewSignIn() with { Subject = subject }, Stop)).Refusal;
     }
 
-    private Task SecureAsync() => Ann.SecureAsync(_world.NewId(), DeviceId.Administration, Stop);
+    private Task<RefusalReason?> SecureAsync() => Ann.SecureAsync(_world.NewId(), DeviceId.Administration, Stop);
 
     private Task SetAddressAsync(DeviceId by, string? address) => Ann.SetProfileAsync(_world.NewId(), by, new SubscriberProfile { Email = address }, Stop);
 

@@ -8,6 +8,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Scheduling;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Regions;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Grains.Access;
@@ -30,7 +31,7 @@ public sealed class AccountTermsTests
 
     private static CancellationToken Stop => CancellationToken.None;
 
-    private ISubscriberGrain Ann => _world["ann"];
+    private SubscriberGrain Ann => _world["ann"];
 
     private RequestId Id => _world.NewId();
 

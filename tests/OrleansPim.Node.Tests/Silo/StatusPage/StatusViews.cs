@@ -57,7 +57,10 @@ internal static class StatusViews
         ["vault-silent"] = Healthy with { VaultElsewhere = new(new VaultContactReport("http://vault:8081/", Now.AddMinutes(-2), 120, 300, "Refused")) },
         ["vault-blind"] = Healthy with
         {
-            VaultElsewhere = new(new VaultContactReport("http://vault:8081/", Now.AddMinutes(-2), 120, 300, Silence: null)) { IsReady = false },
+            VaultElsewhere = new(new VaultContactReport("http://vault:8081/", Now.AddMinutes(-2), 120, 300, Silence: null))
+            {
+                Findings = [FindingKind.NotReady.Report("It is starting, or cannot read the regions.") with { IsAboutVault = true }],
+            },
         },
         ["vault-failing"] = Healthy with { Vault = new BackupFacts(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(5), Forked: 0, "No space left on device.") },
         ["gateway-missing"] = Healthy with { Gateways = new GatewaysReport(1, [new MissingGateway("pod-4", "http://10.0.0.4:8080", Now.AddMinutes(-3))]) },
