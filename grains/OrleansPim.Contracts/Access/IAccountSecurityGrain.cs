@@ -29,8 +29,7 @@ public interface IAccountSecurityGrain : IGrainWithStringKey
     /// <returns><see langword="false"/> if the account has no such device.</returns>
     /// <exception cref="InvalidException">The upgrade to 0.8.0 is not finalized.</exception>
     [Alias("EndSessions")]
-    Task<bool> EndSessionsAsync(DeviceId device, long stamp, DateTimeOffset before, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation stores no sign-outs.");
+    Task<bool> EndSessionsAsync(DeviceId device, long stamp, DateTimeOffset before, CancellationToken cancellationToken);
 
     /// <summary>Ends those unused links of the service that match either argument. Links that the subscriber has made stay. Idempotent.</summary>
     /// <param name="seenBy">Matches the links with this <see cref="LinkRequest.SeenBy"/>, and those without any that staff may have seen.</param>
@@ -39,14 +38,12 @@ public interface IAccountSecurityGrain : IGrainWithStringKey
     /// <returns>The number of links that have ended.</returns>
     /// <exception cref="InvalidException">The upgrade to 0.8.0 is not finalized.</exception>
     [Alias("WithdrawStaffLinks")]
-    Task<int> WithdrawStaffLinksAsync(string? seenBy, DateTimeOffset? until, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation withdraws only all links at once.");
+    Task<int> WithdrawStaffLinksAsync(string? seenBy, DateTimeOffset? until, CancellationToken cancellationToken);
 
     /// <summary>Lists the changes of access and identity of the last <see cref="AccessChange.Days"/> days, newest first.</summary>
     /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: the history has a gap.</exception>
-    [Alias("GetAccessChanges")]
-    Task<IReadOnlyList<AccessChange>> GetAccessChangesAsync(CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This implementation does not list changes of access.");
+    [Alias("GetAccessChanges"), Orleans.Concurrency.ReadOnly]
+    Task<IReadOnlyList<AccessChange>> GetAccessChangesAsync(CancellationToken cancellationToken);
 
     /// <summary>Adds a phone that can use all data, and does not own the account.</summary>
     /// <param name="attempt">A random id. A repeated call returns the same password, so the id must be kept secret.</param>

@@ -31,7 +31,12 @@ public sealed class JsonCheckTests(FaultyGateway gateway) : IClassFixture<Faulty
         var phone = await gateway.Host.NewPhoneAsync();
         foreach (var uid in (string[])["a", "b", "c"])
             await phone.PutCardAsync($"{uid}.vcf", Samples.Card(uid, "Jürgen"));
-        var path = $"{Family.Api(phone)}{route}?{Contacts}&bodies=true&{(route == "/multiget" ? "name=a.vcf&name=none.vcf&name=b.vcf" : "limit=2")}";
+        var path = Family.Api(phone) + route + route switch
+        {
+            "/collections" => string.Empty,
+            "/multiget" => $"?{Contacts}&bodies=true&name=a.vcf&name=none.vcf&name=b.vcf",
+            _ => $"?{Contacts}&bodies=true&limit=2",
+        };
         (await phone.GetAsync(path)).EnsureSuccess();
 
         gateway.JsonBug = (name, value) => name != property ? value : value switch

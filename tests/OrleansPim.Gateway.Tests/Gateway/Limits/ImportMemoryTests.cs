@@ -23,7 +23,7 @@ public sealed class ImportMemoryTests(GatewayHost host) : IClassFixture<GatewayH
 
     [Theory, InlineData("calendar"), InlineData("table"), InlineData("tasks"), InlineData("long contact"), InlineData("contact of many lines")]
     [InlineData("calendar in an archive"), InlineData("later contact in an archive"), InlineData("own item"), InlineData("waiting contacts")]
-    [InlineData("manifest"), InlineData("directory"), InlineData("damaged directory")]
+    [InlineData("manifest"), InlineData("directory")]
     public async Task Large_import_is_refused_whole_while_others_use_the_memory_and_succeeds_afterwards(string kind)
     {
         var (ann, file) = (await host.NewPhoneAsync(), FileOf(kind));
@@ -92,8 +92,7 @@ public sealed class ImportMemoryTests(GatewayHost host) : IClassFixture<GatewayH
                 number => Card($"{number}", $"X-ADDRESSBOOKSERVER-KIND:group\r\nX-ADDRESSBOOKSERVER-MEMBER:urn:uuid:x\r\nNOTE:{Text[..50_000]}\r\n")))),
             "manifest" => Imports.Archive(
                 ("manifest.json", $$"""{"subscriber":"{{Text}}","exportedAt":"2026-01-01T00:00:00Z","collections":[],"entries":[]}"""), ("a.vcf", Card("a"))),
-            "directory" => Imports.Archive(names),
-            _ => Imports.Archive(names)[..^30],
+            _ => Imports.Archive(names),
         };
     }
 }

@@ -60,7 +60,7 @@ public sealed class TrialValuesTests
     {
         const string known = "Authenticate Find FindByAddress FindLink FindPhotoByNumber FindRecipient FindSequence GetAccess GetCollections GetDetails "
             + "GetHistory GetInbox GetInfo GetItems GetNotices GetPhotoBackups GetQuestions GetReleases GetScheduling GetStanding GetUploads List "
-            + "PreviewLoss PreviewRestore PreviewUndo ReadChunk ReadShared Sync";
+            + "GetAccessChanges PreviewLoss PreviewRestore PreviewUndo ReadChunk ReadShared Sync";
         Type[] grains = [typeof(ISubscriberGrain), .. typeof(ISubscriberGrain).GetInterfaces(), typeof(IAppSignInGrain)];
         var methods = grains.SelectMany(grain => grain.GetMethods()).Select(method => method.Name);
 
