@@ -47,10 +47,9 @@ internal static class ProviderDecider
     /// <param name="unseen">A random password that is never shown.</param>
     /// <param name="derive">Returns the password for a secret and the request's attempt.</param>
     /// <param name="linksAt">The time to store with a new link; <see langword="null"/> until the upgrade to 0.8.0 is finalized.</param>
-    /// <param name="id">The account's id, which is its number unless the terms have another.</param>
     /// <returns>A result without a device if the entry adds the browsers' device: its stamp is known only after the commit.</returns>
     public static Decision<ProviderSignInResult> Decide(
-        SubscriberState state, ProviderSignIn request, AppPassword unseen, Func<string, AppPassword> derive, DateTimeOffset? linksAt = null, string? id = null)
+        SubscriberState state, ProviderSignIn request, AppPassword unseen, Func<string, AppPassword> derive, DateTimeOffset? linksAt = null)
     {
         var stored = state.Access().Provider;
         var link = stored?.Clone() ?? new StoredProviderLink();
@@ -58,9 +57,8 @@ internal static class ProviderDecider
         if (state.IsDeleted)
             return Refuse(ProviderRefusal.NoAccount).EvenIfDeleted();
 
-        // All holders of a number have such a subject, so refusing the thief's would refuse the customer.
-        var isSharedSubject = HasNumberAsSubject(request, state) || HasIdAsSubject(request, state, id);
-        if (link.IsBlocked || (!isSharedSubject && ProviderAccess.IsRefused(link, subject)))
+        // If the subject is the number, the thief's is the customer's too. Only staff can tell when she has the number again.
+        if (link.IsBlocked || ProviderAccess.IsRefused(link, subject))
             return Refuse(ProviderRefusal.OtherIdentity);
         var isLinked = link.Issuer == issuer && link.Subject == subject;
         if (!isLinked && !MayLink(state, request))
@@ -164,9 +162,6 @@ internal static class ProviderDecider
 
     private static bool HasNumberAsSubject(ProviderSignIn request, SubscriberState state) =>
         state.Stored.Terms is { Number.Length: > 0 } terms && PhoneNumbers.TryRead(request.Subject) == terms.Number;
-
-    private static bool HasIdAsSubject(ProviderSignIn request, SubscriberState state, string? id) =>
-        state.Stored.Terms is not { Number.Length: > 0 } && PhoneNumbers.TryRead(request.Subject) is { } number && number == id;
 
     // Tokens count whole seconds.
     private static bool IsBefore(DateTimeOffset time, long unixMilliseconds) => time.ToUnixTimeSeconds() < unixMilliseconds / 1000;

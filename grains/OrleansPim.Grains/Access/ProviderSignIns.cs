@@ -38,7 +38,7 @@ internal sealed class ProviderSignIns(SubscriberLedger subscriber, SubscriberCha
             Caller.Service, new RequestId(ids.NextId()),
             DeviceId.Administration,
             (state, time) => ProviderDecider.Decide(
-                state, request, unseen, secret => AppPassword.Derive(secret, request.Attempt, ids), storesTime ? time : null, subscriber.Id.Value),
+                state, request, unseen, secret => AppPassword.Derive(secret, request.Attempt, ids), storesTime ? time : null),
             cancellationToken);
     }
 }

@@ -287,7 +287,7 @@ public sealed class AccountSecuringTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public Task Subject_that_is_the_number_is_kept_out_only_by_a_block(bool isId) => RunAsync(async () =>
+    public Task Subject_that_is_the_number_stays_refused_until_staff_admit_it(bool isId) => RunAsync(async () =>
     {
         const string Number = "491712345678";
         var grain = isId ? _world.NewGrain(SubscriberId.Parse(Number)) : Ann;
@@ -298,6 +298,8 @@ public sealed class AccountSecuringTests
         Assert.Null(await SignInByNumberAsync());
 
         await grain.SecureAsync(_world.NewId(), DeviceId.Administration, Stop);
+        Assert.Equal(ProviderRefusal.OtherIdentity, await SignInByNumberAsync());
+        await grain.ChangeAccountAsync(_world.NewId(), new AdmitIdentity((await grain.GetAccessAsync(Stop)).Provider!.Refused[0].Key), Stop);
         Assert.Null(await SignInByNumberAsync());
         await grain.ChangeAccountAsync(_world.NewId(), new BlockProvider(IsBlocked: true), Stop);
 
