@@ -274,8 +274,7 @@ public sealed class CollectionPagesTests(GatewayHost host)
         using var owner = await Owner.NewAsync(host);
         await owner.Phone.ImportAsync(string.Concat(Enumerable.Range(0, cardsBefore).Select(NewCard).Append(NewCard(99))));
         await owner.PutCardAsync("z", "FN:Lost", $"NOTE:{new string('x', 9_000)}");
-        await host.RollBackAsync([.. host.Cluster.Stores.Select(store => store.TakeSnapshot()!
-            .Where(blob => !blob.Key.Value.StartsWith($"content/{owner.Phone.Subscriber}/", StringComparison.Ordinal)).ToDictionary())]);
+        await host.LoseAsync(blob => blob.StartsWith($"content/{owner.Phone.Subscriber}/", StringComparison.Ordinal));
 
         var download = owner.Browser.GetAsync("/collections/addressBook/contacts/export");
 

@@ -163,6 +163,17 @@ public sealed class SimulatedRegionStore : IRegionStore
         }
     }
 
+    /// <summary>Puts only some blobs back as they were. Those that the snapshot lacks are deleted.</summary>
+    public void Restore(IReadOnlyDictionary<BlobKey, Blob> snapshot, Func<string, bool> isChosen)
+    {
+        lock (_lock)
+        {
+            var others = _blobs!.Where(blob => !isChosen(blob.Key.Value));
+            var chosen = snapshot.Where(blob => isChosen(blob.Key.Value));
+            _blobs = new SortedDictionary<BlobKey, Blob>(others.Concat(chosen).ToDictionary());
+        }
+    }
+
     /// <summary>From now on every fsync fails: what is written stays in memory alone, and the store confirms nothing.</summary>
     public void FailDisk()
     {

@@ -148,11 +148,22 @@ public sealed class GatewayHost : IAsyncLifetime
     }
 
     /// <summary>Puts all stores back to an earlier moment and has every grain read them anew, as after a restart from old disks.</summary>
-    public async Task RollBackAsync(IReadOnlyList<IReadOnlyDictionary<BlobKey, Blob>?> snapshots)
+    public Task RollBackAsync(IReadOnlyList<IReadOnlyDictionary<BlobKey, Blob>?> snapshots) =>
+        ChangeStoresAsync(snapshots.Count, index => Cluster.Stores[index].Restore(snapshots[index]));
+
+    /// <summary>The same for one subscriber's blobs. Another test's subscriber who is still writing would notice a rollback, and end the quorum.</summary>
+    public Task RollBackAsync(SubscriberId subscriber, IReadOnlyList<IReadOnlyDictionary<BlobKey, Blob>?> snapshots) =>
+        ChangeStoresAsync(snapshots.Count, index => Cluster.Stores[index].Restore(snapshots[index]!, key => key.Split('/').Contains(subscriber.Value)));
+
+    /// <summary>Deletes some blobs in all stores, and has every grain read the stores anew.</summary>
+    public Task LoseAsync(Func<string, bool> isLost) =>
+        ChangeStoresAsync(Cluster.Stores.Count, index => Cluster.Stores[index].Restore(new Dictionary<BlobKey, Blob>(), isLost));
+
+    private async Task ChangeStoresAsync(int count, Action<int> change)
     {
         await UnloadIdleAsync();
-        for (var index = 0; index < snapshots.Count; index++)
-            Cluster.Stores[index].Restore(snapshots[index]);
+        for (var index = 0; index < count; index++)
+            change(index);
         await UnloadIdleAsync();
         Services.GetRequiredService<LedgerSettings>().Keeper?.Abandon();
     }

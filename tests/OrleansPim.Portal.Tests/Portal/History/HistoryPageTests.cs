@@ -220,7 +220,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
         var before = host.Cluster.Stores.Select(store => store.TakeSnapshot()).ToList();
         await phone.PutCardAsync("b.vcf", Card("b", "Ben"));
         var token = (await phone.SyncAsync(phone.Contacts, string.Empty)).SyncToken;
-        await host.RollBackAsync(before);
+        await host.RollBackAsync(phone.Subscriber, before);
         await phone.SyncAsync(phone.Contacts, token);
 
         foreach (var address in (string[])["/", "/history", "/history/deleted"])

@@ -50,7 +50,7 @@ public sealed class DigestCacheTests(GatewayHost host)
         await owner.ReadAsync("/");
         var form = await owner.Browser.GetAsync("/contacts/contacts/a.vcf/edit");
 
-        await LoseAsync(blob => blob == $"heads/{owner.Phone.Subscriber}");
+        await host.LoseAsync(blob => blob == $"heads/{owner.Phone.Subscriber}");
 
         foreach (var page in await Task.WhenAll(Lists.Select(owner.Browser.GetAsync)))
             Assert.Equal((503, true), (page.Status, page.Text.StartsWith("Temporarily unavailable. Your data is safe", StringComparison.Ordinal)));
@@ -70,7 +70,7 @@ public sealed class DigestCacheTests(GatewayHost host)
         await owner.ReadAsync("/contacts");
 
         await host.UnloadAsync(owner.Phone.Subscriber);
-        await host.RollBackAsync(before);
+        await host.RollBackAsync(owner.Phone.Subscriber, before);
 
         Assert.Equal(503, (await owner.Browser.GetAsync("/contacts")).Status);
         Assert.Equal(503, (await owner.Phone.PropfindAsync(owner.Phone.Contacts, 1, "<getetag/>")).Code);
@@ -83,12 +83,9 @@ public sealed class DigestCacheTests(GatewayHost host)
         await owner.PutCardAsync("long", "FN:Ann", $"NOTE:{new string('x', 9_000)}");
         await owner.PutEventAsync("long", "DTSTART:20210301T100000Z", $"DESCRIPTION:{new string('x', 9_000)}");
 
-        await LoseAsync(blob => blob.StartsWith($"content/{owner.Phone.Subscriber}/", StringComparison.Ordinal));
+        await host.LoseAsync(blob => blob.StartsWith($"content/{owner.Phone.Subscriber}/", StringComparison.Ordinal));
 
         Assert.Contains("long.vcf", await owner.ReadAsync("/contacts"), StringComparison.Ordinal);
         Assert.Contains("1 event cannot be shown", await owner.ReadAsync("/agenda"), StringComparison.Ordinal);
     }
-
-    private Task LoseAsync(Func<string, bool> isLost) =>
-        host.RollBackAsync([.. host.Cluster.Stores.Select(store => store.TakeSnapshot()!.Where(blob => !isLost(blob.Key.Value)).ToDictionary())]);
 }
