@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace OrleansPim.Contracts.Access;
 
 /// <summary>Specifies what an <see cref="AccessChange"/> changed.</summary>
 [GenerateSerializer, Alias("pim.AccessChangeKind")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AccessChangeKind
 {
     /// <summary>The profile's name changed.</summary>

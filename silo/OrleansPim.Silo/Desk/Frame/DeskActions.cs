@@ -41,7 +41,8 @@ internal sealed class DeskActions(AdminActions actions, LastPresses presses, Tim
             return await actions.RunAsync(ActionOf(plan.Kind), plan.Run!, detached.Stop);
         });
 
-        AdminAction ActionOf(ActionKind? kind) => AdminAction.Of(visit.Http, kind ?? order.Describe(visit), [visit.Route("id")], reason) with { IsReasonTold = true };
+        AdminAction ActionOf(ActionKind? kind) =>
+            AdminAction.Of(visit.Http, kind ?? order.Describe(visit), [visit.Route("id")], reason) with { IsReasonTold = true };
     }
 
     // A form may have two buttons, and its reason may be corrected before it is tried again.
