@@ -15,6 +15,17 @@ secretGenerator:
 patches:
   - target:
       kind: Deployment
+      name: orleanspim-silo
+    patch: |-
+      - op: add
+        path: /spec/template/spec/containers/0/env/-
+        value:
+          name: PIM_KUBERNETES_NAMESPACE
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.namespace
+  - target:
+      kind: Deployment
       name: orleanspim-(silo|gateway)
     patch: |-
       - op: add
@@ -61,6 +72,13 @@ patches:
           name: cluster-certificate
           mountPath: /certificates
           readOnly: true
+      - op: add
+        path: /spec/jobTemplate/spec/template/spec/initContainers/0/env/-
+        value:
+          name: PIM_KUBERNETES_NAMESPACE
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.namespace
       - op: add
         path: /spec/jobTemplate/spec/template/spec/initContainers/0/env/-
         value:

@@ -124,11 +124,11 @@ public sealed class SupportDayTests(DeskNode desk, SharedChromium chromium) : IC
         await person.GoAsync(new Uri(desk.Node.Administration, $"{customer.Page}/back"));
         await person.InspectAsync("desk-day");
         await person.FollowAsync("Name and email");
-        await person.TypeAsync("Phone number", "none");
+        await person.TypeAsync("Email address", "none");
         await person.TypeAsync("Reason", "She has none");
         await person.FollowAsync("Save");
         await person.InspectAsync("desk-profile");
-        await person.TypeAsync("Phone number", "+46 8 123 456");
+        await person.TypeAsync("Email address", "zoe@example.net");
         await person.TypeAsync("Reason", " ");
         await person.FollowAsync("Save");
         await person.InspectAsync("desk-trouble");

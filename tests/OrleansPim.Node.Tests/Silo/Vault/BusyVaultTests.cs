@@ -39,7 +39,10 @@ public sealed class BusyVaultTests : IAsyncLifetime
             IsUnreadable = name => _failsFolder is { } failing && name.StartsWith(failing, StringComparison.Ordinal),
             IsThrottling = true,
         };
-        _node.ReplaceServices = services => services.AddSingleton<IVaultStore>(_ => new LockedVault(folder, []));
+
+        // The wrapped folder counts as cloud storage, where a new vault needs a key.
+        var key = RecoveryKey.New();
+        _node.ReplaceServices = services => services.AddSingleton<IVaultStore>(_ => new LockedVault(folder, [key]));
         await _node.InitializeAsync();
         await CommandLine.AddPhoneAsync(_node, "ann");
         Assert.NotNull((await Keeper.RunAsync()).CompleteAt);

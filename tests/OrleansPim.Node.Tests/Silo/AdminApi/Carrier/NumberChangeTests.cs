@@ -96,26 +96,26 @@ public sealed class NumberChangeTests(RunningNode node) : IClassFixture<RunningN
     public async Task Profile_takes_no_second_number_and_none_of_another_account()
     {
         using var billing = await Billing.AddAsync(node, "profiles", share: 1);
-        var phone = await CommandLine.AddPhoneAsync(node, "4917090");
+        var phone = await CommandLine.AddPhoneAsync(node, "4917690");
         await billing.Api.ProvisionAsync("numberless", new NewAccount(), Stop);
         var account = Client.Operator.Subscriber(phone.Subscriber);
 
-        var second = await billing.SendAsync("PATCH", "v1/accounts/4917090/profile", """{"phone":"+49 170 91"}""");
-        var taken = await billing.SendAsync("PATCH", "v1/accounts/numberless/profile", """{"phone":"+49 170 90"}""");
-        var created = await billing.SendAsync("PUT", "v1/accounts/both", """{"number":"4917092","profile":{"phone":"+49 170 93"}}""");
+        var second = await billing.SendAsync("PATCH", "v1/accounts/4917690/profile", """{"phone":"+49 176 91"}""");
+        var taken = await billing.SendAsync("PATCH", "v1/accounts/numberless/profile", """{"phone":"+49 176 90"}""");
+        var created = await billing.SendAsync("PUT", "v1/accounts/both", """{"number":"4917692","profile":{"phone":"+49 176 93"}}""");
         await Assert.ThrowsAsync<InvalidException>(
-            () => account.SetProfileAsync(new RequestId(Guid.NewGuid()), DeviceId.Administration, new SubscriberProfile { Phone = "+49 170 91" }, Stop));
+            () => account.SetProfileAsync(new RequestId(Guid.NewGuid()), DeviceId.Administration, new SubscriberProfile { Phone = "+49 176 91" }, Stop));
 
         Assert.Equal((400, 400, 400), (second.Status, taken.Status, created.Status));
-        Assert.Contains("belongs to the account 4917090", taken.Text, StringComparison.Ordinal);
+        Assert.Contains("belongs to the account 4917690", taken.Text, StringComparison.Ordinal);
         Assert.Equal(new ProgramShare(1, 0), await billing.Api.GetShareAsync(Stop));
-        Assert.Equal("+4917090", await ReadPhoneAsync());
+        Assert.Equal("+4917690", await ReadPhoneAsync());
 
-        await billing.Api.ChangeProfileAsync("4917090", new SubscriberProfile { Phone = "0170 90" }, Stop);
-        Assert.Equal("0170 90", await ReadPhoneAsync());
+        await billing.Api.ChangeProfileAsync("4917690", new SubscriberProfile { Phone = "0176 90" }, Stop);
+        Assert.Equal("0176 90", await ReadPhoneAsync());
 
         async Task<string?> ReadPhoneAsync() =>
-            JsonElement.Parse((await phone.GetAsync("/api/v1/subscribers/4917090/profile")).Text).GetProperty("phone").GetString();
+            JsonElement.Parse((await phone.GetAsync("/api/v1/subscribers/4917690/profile")).Text).GetProperty("phone").GetString();
     }
 
     [Fact]
